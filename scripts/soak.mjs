@@ -35,6 +35,7 @@ const JOBS = {
   'redis-suite': (seed) => `test:redis -- --verbose --part ${partOf(seed, 5)} --shards ${seed % 2 === 0 ? 1 : 4}`,
   'io-threads': (seed) => `test:io-threads -- test/integration/ test/fuzz/ --shard=${partOf(seed, 10)}`,
   groups: torture('--groups 2'),
+  zones: torture('--zones --wait-seconds 8'),
   scripts: torture('--scripts'),
   network: (seed) => torture(`--round-trip 20 --megabits 100${seed % 2 === 0 ? '' : ' --one-way-cut'}`)(seed),
   diskless: (seed) =>

@@ -4,6 +4,7 @@
  *
  *   npm run torture -- [--minutes 5] [--seed N] [--rounds N] [--nodes 1|3|5] [--groups 1] [--clients 6]
  *     [--fault-seconds 4] [--churn] [--leaderless] [--scripts] [--round-trip MS] [--megabits N] [--one-way-cut]
+ *   npm run torture -- --zones [--wait-seconds 3] ...
  *   npm run torture -- --diskless [--replicas N] [--nodes 3] ...
  */
 import { parseArgs } from 'node:util';
@@ -33,6 +34,8 @@ function readOptions() {
         'one-way-cut': { type: 'boolean' },
         replicas: text,
         diskless: { type: 'boolean' },
+        'wait-seconds': text,
+        zones: { type: 'boolean' },
         churn: { type: 'boolean' },
         leaderless: { type: 'boolean' },
         scripts: { type: 'boolean' },
@@ -67,6 +70,7 @@ const options = {
   nodes: whole('nodes', 3, 1, 5),
   groups: whole('groups', 1, 1, 9),
   hasChurn: values.churn === true,
+  zones: values.zones ? { limitMs: 1000 * number('wait-seconds', 3, 0.1, 25), longestMs: 0 } : undefined,
   hasLeaderless: values.leaderless === true,
   hasScripts: values.scripts === true,
   clients: whole('clients', 6, 1, 100),
@@ -77,7 +81,8 @@ const options = {
   say: (line) => console.log(line),
 };
 for (const name of ['leaderless', 'scripts']) {
-  if (values[name] && (options.groups > 1 || options.hasChurn)) fail(`--${name} needs a cluster of one group`);
+  if (values[name] && (options.groups > 1 || options.hasChurn || values.zones))
+    fail(`--${name} needs a cluster of one group`);
 }
 if (options.hasOneWayCut && (options.nodes < 3 || options.hasChurn))
   fail('--one-way-cut needs groups of at least three nodes, and no --churn');
@@ -117,6 +122,7 @@ async function withDisks() {
     `${rounds} rounds, ${faults} faults: ${known} operations, ${unknown} of unknown outcome, ${refused} refused; ` +
       `${options.groups === 1 && !options.hasChurn ? '' : `${moves} moves, and ${failedMoves} rolled back; `}` +
       `${options.hasChurn ? `${joins} joins, ${drains} drains and ${replacements} replacements; ` : ''}` +
+      `${options.zones ? `a client of a healthy node waited for at most ${options.zones.longestMs} ms; ` : ''}` +
       `${options.hasLeaderless ? `${tokens} fencing tokens, of which none repeated or fell; ` : ''}` +
       `${options.hasScripts ? `${describeScripts(scripts)}; ` : ''}` +
       `${pipelined} pipelined requests kept their order; ${leased} reads had a follower's lease; ` +

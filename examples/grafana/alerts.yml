@@ -122,6 +122,13 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} can't move keys to another group"
           description: "Run `ringshard cluster status`, and look for a group that is down or full."
+      - alert: RingshardZoneAtRisk
+        expr: max by (zone) (ringshard_groups_at_risk) > 0
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "The loss of zone {{ $labels.zone }} would stop {{ $value }} groups"
+          description: "Run `ringshard cluster status`. The cluster needs nodes with free memory in three zones."
       - alert: RingshardCertificateExpires
         expr: ringshard_tls_certificate_expiry_seconds - time() < 14 * 86400
         labels: { severity: warning }

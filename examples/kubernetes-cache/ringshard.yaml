@@ -31,9 +31,18 @@ spec:
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: ringshard
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: ringshard
       containers:
         - name: ringshard
           image: ringshard
+          # Where a pod is not told its zone, its machine counts as one.
+          command: [sh, -c, 'exec ringshard --availability-zone="${ZONE:-$MACHINE}" "$@"', ringshard]
           args:
             - --cluster-storage=memory
             # The copies of each key. With 3, the loss of a pod costs no keys.
@@ -54,6 +63,14 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            - name: ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            - name: MACHINE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: RINGSHARD_PASSWORD
               valueFrom:
                 secretKeyRef:

@@ -35,13 +35,23 @@ spec:
                 labelSelector:
                   matchLabels:
                     app.kubernetes.io/name: ringshard
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: ringshard
       containers:
         - name: ringshard
           image: ringshard
+          # Where a pod is not told its zone, its machine counts as one.
+          command: [sh, -c, 'exec ringshard --availability-zone="${ZONE:-$MACHINE}" "$@"', ringshard]
           args:
             - --replicas=3
-            # The first pod founds the cluster, unless it finds a member among the others.
-            - --join=ringshard-0.ringshard-nodes:6379,ringshard-nodes:6379
+            # The first pod founds the cluster once most pods say that they have none. The service has all pods. The first
+            # three are named too, so that they count before they have addresses.
+            - --join=ringshard-0.ringshard-nodes:6379,ringshard-1.ringshard-nodes:6379,ringshard-2.ringshard-nodes:6379,ringshard-nodes:6379
             - --node-id=$(POD_NAME)
             # A pod keeps its name, but not its address.
             - --cluster-announce-hostname=$(POD_NAME).ringshard-nodes.$(POD_NAMESPACE).svc
@@ -55,6 +65,14 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
+            - name: ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            - name: MACHINE
+              valueFrom:
+                fieldRef:
+                  fieldPath: spec.nodeName
             - name: RINGSHARD_PASSWORD
               valueFrom:
                 secretKeyRef:

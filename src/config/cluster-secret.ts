@@ -7,6 +7,9 @@ const PROOF_BYTES = 32;
 
 export const OTHER_SECRET = 'the two nodes differ in their cluster-secret';
 
+/** The name by which a node logs in at another's client port with the secret. No user's name can have a space. */
+export const NODE_USER = 'cluster node';
+
 export const SECRET_OPTIONS = ['cluster-secret', 'cluster-old-secret', 'cluster-secret-optional'] as const;
 
 export function secretsOf({ clusterSecret, clusterOldSecret, clusterSecretOptional }: Config): PeerSecrets {
@@ -15,7 +18,7 @@ export function secretsOf({ clusterSecret, clusterOldSecret, clusterSecretOption
 }
 
 /** What a proof vouches for. The purpose keeps it from being valid anywhere else. */
-type Statement = readonly [purpose: 'dial' | 'accept' | 'join', ...parts: (string | Uint8Array)[]];
+type Statement = readonly [purpose: 'dial' | 'accept' | 'join' | 'link', ...parts: (string | Uint8Array)[]];
 
 function proofOf(key: string, statement: Statement): Buffer {
   const hmac = createHmac('sha256', key);

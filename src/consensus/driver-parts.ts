@@ -44,6 +44,8 @@ export interface DriverParts extends Pick<ApplierOptions, 'shards' | 'rerouter'>
   readonly post: (message: FromConsensus) => void;
   /** The monotonic clock in milliseconds. The lane measures leases by the same clock. */
   readonly monotonic: () => number;
+  /** The time that `monotonic` has missed so far (base/system/suspends.ts). */
+  readonly suspendedMs?: () => number;
   /** The wall clock in Unix milliseconds. */
   readonly now: () => number;
   /** The log's time, by which keys expire. The leader sets it, and followers take it from entries and leader-time.ts. */

@@ -7,6 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { Crc64 } from '../base/files/crc64.js';
 import { SteadyClock } from '../base/steady-clock.js';
 import { monotonicMs } from '../base/system/clocks.js';
+import { suspendedMs } from '../base/system/suspends.js';
 import { groupIdOf } from '../coordinator/partition/protocol/map.js';
 import { Doorbell } from '../rings/doorbell.js';
 import { LaneMemory } from '../rings/lane-memory.js';
@@ -151,6 +152,7 @@ export class ConsensusNode implements ThreadControl {
         transport: this.#transport,
         post,
         monotonic: monotonicMs,
+        suspendedMs,
         now: Date.now,
         clock: logClock(),
         genesis: (level) => genesis(level, this.#duties.foundedGroup),
@@ -278,6 +280,7 @@ export class ConsensusNode implements ThreadControl {
       transport: this.#transport,
       post,
       monotonic: monotonicMs,
+      suspendedMs,
       random: Math.random,
       timeoutMs: settings.writeTimeoutMs,
       isCutOff: () => this.#driver.health.isCutOff,

@@ -41,6 +41,7 @@ export function statusOf(
   if (groups.guests.hasFailedLog) return 'log failed';
   if (groups.membership.hasLeft) return 'left the cluster';
   if (groups.membership.unplaced !== undefined) return 'joining';
+  if (gate.isSecond) return 'second cluster';
   if (gate.isFenced) return 'no lease';
   const { id, leader = '', peers = [] } = cluster.status ?? {};
   if (cluster.isEnabled && leader === '') return 'no leader';

@@ -219,6 +219,11 @@ export class HttpService {
     this.#context.history.review(lateMs);
   }
 
+  /** Ends the event streams and WebSockets. */
+  endListeners(): void {
+    this.#context.listeners.end();
+  }
+
   /** The in-process connections that carry requests to the acceptor. */
   get internalConnections(): ReadonlySet<Connection> {
     return this.#context.connections;

@@ -6,6 +6,7 @@ import type { RequestParts } from '../acceptor/internal/parts.js';
 import { adviseIoThreads } from '../acceptor/sockets/threads/advice.js';
 import { canTransferSockets } from '../acceptor/sockets/threads/io-threads.js';
 import { automaticIoThreads, formatMemory, shardCapacity, thisMachine } from '../config/index.js';
+import { dismissSubscribers } from '../coordinator/handlers/pubsub.js';
 import { PAGE } from '../engine/layout/memory.js';
 import type { HttpService } from '../http/index.js';
 import type { ServerClock } from './clock.js';
@@ -101,10 +102,14 @@ export class Maintenance {
   }
 
   #reviewCluster(): void {
-    const { server, guests } = this.#parts;
+    const { server, guests, http } = this.#parts;
     server.cluster.review(server.toWallClock(server.now()));
     server.redirects.review();
     server.sentinelEvents.review();
+    if (server.cluster.isOut) {
+      dismissSubscribers(server);
+      http()?.endListeners();
+    }
     server.groups.review();
     guests?.review();
     this.#rest.noteReviewed(performance.now());

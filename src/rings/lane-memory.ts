@@ -7,6 +7,7 @@
  */
 
 import { monotonicMs } from '../base/system/clocks.js';
+import { SUSPEND_MIN_MS } from '../base/system/suspends.js';
 import { CommitLock } from './commit-lock.js';
 import { Flag } from './flag.js';
 import { LogTail, TAIL_BYTES } from './log-tail.js';
@@ -26,6 +27,7 @@ const APPLIED = 576;
 const READ_LEASE_UNTIL = 640;
 const SETTLED = 704;
 const UNCOMMITTED = 768;
+const WALL_LEAD = 832;
 const PAGE = 4096;
 const TAIL = PAGE;
 const PENDING = TAIL + Math.ceil(TAIL_BYTES / PAGE) * PAGE;
@@ -40,9 +42,8 @@ export function reserveLane(bytes: number = CAPACITY_MAX): SharedArrayBuffer {
   const capacity = Math.min(Math.max(2 ** Math.floor(Math.log2(bytes)), CAPACITY_MIN), CAPACITY_MAX);
   const buffer = new SharedArrayBuffer(DATA + capacity);
   const memory = new LaneMemory(buffer);
-  memory.setLease(0, 0);
-  memory.setReadLease(0, 0);
-  memory.setFresh(0, 0);
+  memory.revokeAll();
+  memory.noteClocks(wallLead());
   memory.uncommittedMs = Number.POSITIVE_INFINITY;
   return buffer;
 }
@@ -69,6 +70,8 @@ export class LaneMemory {
   readonly #leaseUntil: Flag;
   readonly #readLeaseUntil: Flag;
   readonly #freshUntil: Flag;
+  /** How far the wall clock was ahead of the monotonic one when the deadlines were last known to hold, modulo 2^32. */
+  readonly #wallLead: Flag;
   /** Index and time. */
   readonly #applied: BigInt64Array;
   readonly #uncommitted: Float64Array;
@@ -92,6 +95,7 @@ export class LaneMemory {
     this.#readLeaseUntil = new Flag(this.words, READ_LEASE_UNTIL);
     this.pending = new PendingWrites(this.words, PENDING);
     this.#freshUntil = new Flag(this.words, FRESH_UNTIL);
+    this.#wallLead = new Flag(this.words, WALL_LEAD);
     this.#applied = new BigInt64Array(buffer, APPLIED, 2);
     this.#uncommitted = new Float64Array(buffer, UNCOMMITTED, 1);
   }
@@ -126,6 +130,19 @@ export class LaneMemory {
     this.settled.add(0);
   }
 
+  /**
+   * Consensus thread: the deadlines take account of all suspends until `wallLead()` was read (base/system/suspends.ts).
+   * After a suspend, the acceptor trusts no deadline until this is called.
+   */
+  noteClocks(lead: number): void {
+    this.#wallLead.set(lead | 0);
+  }
+
+  /** Consensus thread: no read may be answered without it, until it sets the next deadlines. */
+  revokeAll(): void {
+    for (const flag of [this.#leaseUntil, this.#readLeaseUntil, this.#freshUntil]) flag.set(NEVER);
+  }
+
   /** Consensus thread: no other node can lead for `ms` after `now` (monotonicMs). `ms <= 0` revokes the lease. */
   setLease(now: number, ms: number): void {
     setUntil(this.#leaseUntil, now, ms);
@@ -138,7 +155,7 @@ export class LaneMemory {
 
   /** Acceptor: whether every committed write is applied or among the pending ones right now. */
   hasReadLease(): boolean {
-    return isInFuture(this.#readLeaseUntil);
+    return this.#isInFuture(this.#readLeaseUntil);
   }
 
   /** Consensus thread: for `ms` after `now`, this node's data is recent enough for reads that accept staleness. */
@@ -148,13 +165,27 @@ export class LaneMemory {
 
   /** Acceptor: whether the shards and their commit rings are known to hold every committed write right now. */
   hasLease(): boolean {
-    return isInFuture(this.#leaseUntil) && this.behind.get() === 0 && !this.commitLock.isApplying;
+    return this.#isInFuture(this.#leaseUntil) && this.behind.get() === 0 && !this.commitLock.isApplying;
   }
 
   /** Acceptor: whether the data is within the staleness limit right now. */
   isFresh(): boolean {
-    return isInFuture(this.#freshUntil);
+    return this.#isInFuture(this.#freshUntil);
   }
+
+  #isInFuture(flag: Flag): boolean {
+    const lead = this.#wallLead.get();
+    const until = flag.get();
+    if (until === NEVER) return false;
+    const now = monotonicMs();
+    const left = (until - (now % WRAP) + WRAP) % WRAP;
+    return left > 0 && left < WRAP / 2 && ((Date.now() - now - lead) | 0) < SUSPEND_MIN_MS;
+  }
+}
+
+/** A thread that is preempted between the two readings gets too little, so the acceptor trusts less. */
+export function wallLead(): number {
+  return Date.now() - monotonicMs();
 }
 
 const NEVER = -1;
@@ -163,11 +194,4 @@ const WRAP = 2 ** 31;
 
 function setUntil(flag: Flag, now: number, ms: number): void {
   flag.set(ms <= 0 ? NEVER : (now + Math.floor(ms)) % WRAP);
-}
-
-function isInFuture(flag: Flag): boolean {
-  const until = flag.get();
-  if (until === NEVER) return false;
-  const left = (until - (monotonicMs() % WRAP) + WRAP) % WRAP;
-  return left > 0 && left < WRAP / 2;
 }

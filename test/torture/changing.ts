@@ -123,9 +123,7 @@ function isSeated({ groups, replicas, isSeating }: GroupsDocument, count: number
   return (
     !isSeating &&
     new Set(nodes.map(({ name }) => name)).size === count &&
-    nodes.every(
-      ({ isConnected, isDraining, isGuest, role }) => isConnected && !isDraining && !(isGuest && role === 'leader'),
-    ) &&
+    nodes.every(({ isConnected, isDraining }) => isConnected && !isDraining) &&
     groups.every(
       ({ bins, nodes }) => bins.length === 0 || nodes.filter(({ role }) => role !== 'learner').length === replicas,
     )

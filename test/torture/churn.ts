@@ -61,8 +61,7 @@ export class Churn {
     this.#dead = { node: dead, since: Date.now() };
     this.#outside.add(dead);
     await dead.kill();
-    // The first entry of `join` would found a second cluster while all others are down. It deletes its log by itself.
-    if (node !== this.#all[0]) rmSync(node.directory, { recursive: true });
+    rmSync(node.directory, { recursive: true });
     this.#outside.delete(node);
     node.start();
   }

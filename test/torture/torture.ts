@@ -10,7 +10,7 @@ import { Queues } from '../support/cluster/workload/queues.js';
 import { verify } from '../support/cluster/workload/verify.js';
 import { Workload } from '../support/cluster/workload/workload.js';
 import { Random } from '../support/random.js';
-import { CHECKED_MAIN } from '../support/server-process.js';
+import { CHECKED_MAIN, type Options } from '../support/server-process.js';
 import { sleep } from '../support/wait.js';
 import { AllKinds } from './all-kinds.js';
 import { checkBackup } from './backup.js';
@@ -24,6 +24,7 @@ import { severalGroups } from './partitioned.js';
 import { Pipelines } from './pipelines.js';
 import { Readers } from './readers.js';
 import { oneGroup, type Subject } from './subject.js';
+import { type Waits, zonedCluster } from './zones.js';
 
 export interface TortureOptions extends Network {
   readonly seed: number;
@@ -36,6 +37,8 @@ export interface TortureOptions extends Network {
   readonly groups?: number;
   /** Nodes join, are drained and are replaced all the time. The cluster is partitioned. */
   readonly hasChurn?: boolean;
+  /** Six nodes in three zones, whose machines go silent. The longest wait of a healthy node's client is noted here. */
+  readonly zones?: Waits | undefined;
   /** Further clients use a leaderless database. The cluster has one group. */
   readonly hasLeaderless?: boolean;
   /** Further clients send scripts that fail. The cluster has one group. */
@@ -86,9 +89,16 @@ const SHORT_LOGS = { 'auto-aof-rewrite-min-size': '1mb', 'log-keep-size': 0, 'cl
 /** The server log's lines for diverged replicas and for crashes. Clients may notice neither, since faults hide them. */
 export const ALARMS = /the data of two nodes differs|report this line as a bug/;
 
+function subjectOf(options: TortureOptions, settings: Options, total: TortureResult): Promise<Subject> {
+  const { nodes, groups = 1, zones, say } = options;
+  if (zones !== undefined) return zonedCluster(settings, zones);
+  if (options.hasChurn === true) return changingCluster(groups, nodes, settings, options, total);
+  return groups > 1 ? severalGroups(groups, nodes, settings, options, say) : oneGroup(nodes, settings, options, say);
+}
+
 /** On failure, prints the nodes' output and throws an error that includes the seed. */
 export async function torture(options: TortureOptions): Promise<TortureResult> {
-  const { seed, nodes, groups = 1, say } = options;
+  const { seed, say } = options;
   const total: TortureResult = {
     rounds: 0,
     faults: 0,
@@ -113,11 +123,7 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
   const limits = options.hasScripts === true ? SCRIPT_LIMITS : {};
   const settings = { shards: 2, 'cluster-write-timeout': WRITE_TIMEOUT_MS, ...SHORT_LOGS, ...leaderless, ...limits };
   ClusterNode.defaultMain = CHECKED_MAIN;
-  const cluster = await (options.hasChurn === true
-    ? changingCluster(groups, nodes, settings, options, total)
-    : groups > 1
-      ? severalGroups(groups, nodes, settings, options, say)
-      : oneGroup(nodes, settings, options, say));
+  const cluster = await subjectOf(options, settings, total);
   const kinds = new AllKinds(cluster);
   const ending = new AbortController();
   const until = Date.now() + options.forMs;

@@ -1,6 +1,6 @@
 /**
  * Authentication and authorization: binds connections to users, gives the engine their permissions, and records denials
- * in ACL LOG. A connection without a user belongs to the server or the embedding program and is unrestricted.
+ * in ACL LOG. A connection without a user belongs to the server, another node or the embedding program, and is unrestricted.
  */
 
 import type { Word } from '../../config/commands/find-keys.js';
@@ -146,6 +146,13 @@ export class Access {
     this.attach(connection, user);
     this.#acceptor.records.setFlag(connection, CONN_AUTHENTICATED, true);
     return true;
+  }
+
+  /** Authenticates another node of the cluster. Its connection has no user. */
+  admitNode(connection: Connection): void {
+    connection.user = undefined;
+    this.#updateRights(connection);
+    this.#acceptor.records.setFlag(connection, CONN_AUTHENTICATED, true);
   }
 
   /**

@@ -28,6 +28,7 @@ import type { Engine } from '../../shards/wasm/engine.js';
 
 export const LOADING = 'LOADING Redis is loading the dataset in memory';
 const NO_LEASE = 'CLUSTERDOWN this node has no lease from a majority of the nodes';
+const SECOND = 'CLUSTERDOWN this node is in a second cluster beside an older one: see its server log';
 const LOG_FAILED =
   "MISCONF Errors writing to the AOF file: the log can't be written, and writes are refused until it can";
 export const OOM = "OOM command not allowed when used memory > 'maxmemory'.";
@@ -47,6 +48,8 @@ export interface GateState {
   readonly isUnchecked: boolean;
   /** The node has no lease from the others (partition/roster/standing.ts). That counts as loading. */
   readonly isFenced: boolean;
+  /** The node has met an older cluster (partition/membership/seniority.ts). That counts as loading. */
+  readonly isSecond: boolean;
   /** The node cannot hold its data (lifecycle/durability/too-small.ts). That counts as loading too, and never ends. */
   readonly isTooSmall: boolean;
   /** Commands that need more memory are refused. */
@@ -70,6 +73,7 @@ const OPEN: GateState = {
   isLoading: false,
   isUnchecked: false,
   isFenced: false,
+  isSecond: false,
   isTooSmall: false,
   isFull: false,
   isDiskFull: false,
@@ -96,7 +100,11 @@ export class Gate {
   }
 
   get isLoading(): boolean {
-    return this.#state.isLoading || this.#state.isUnchecked || this.isFenced || this.isTooSmall;
+    return this.#state.isLoading || this.#state.isUnchecked || this.isFenced || this.isSecond || this.isTooSmall;
+  }
+
+  get isSecond(): boolean {
+    return this.#state.isSecond;
   }
 
   get isFenced(): boolean {
@@ -162,7 +170,8 @@ export class Gate {
       (divertsSplit ? COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK : 0);
     this.#engine.exports.setPaused(flags, lastCommandOf(level));
     this.#engine.exports.setLevel(level);
-    if ([change.isPaused, change.isLoading, change.isUnchecked, change.isFenced].includes(false)) this.onResumed?.();
+    if ([change.isPaused, change.isLoading, change.isUnchecked, change.isFenced, change.isSecond].includes(false))
+      this.onResumed?.();
   }
 
   /**
@@ -172,14 +181,19 @@ export class Gate {
   refusal(command: Command, database = 0, request?: Pick<Request, 'args'>, isQueued = false): string | undefined {
     const { flags } = command;
     const { isDiskFull } = this.#state;
-    if (this.isLoading && !flags.has('loading'))
-      return this.isTooSmall ? TOO_SMALL : this.isFenced && !this.#state.isLoading ? NO_LEASE : LOADING;
+    if (this.isLoading && !flags.has('loading')) return this.#loadingRefusal;
     if (this.writeRefusal !== undefined && flags.has('write')) return this.writeRefusal;
     const isFull = command.isRefusedWhenFull && this.isFullIn(database);
     // A transaction goes by the flags of its commands alone.
     if (isFull && (isQueued || request === undefined || !onlyReads(command, request)))
       return isDiskFull ? DISK_FULL : OOM;
     return this.level < NEWEST_LEVEL ? this.#levelRefusal(command, request) : undefined;
+  }
+
+  get #loadingRefusal(): string {
+    if (this.isTooSmall) return TOO_SMALL;
+    if (this.isSecond) return SECOND;
+    return this.isFenced && !this.#state.isLoading ? NO_LEASE : LOADING;
   }
 
   #levelRefusal({ id, name }: Command, request: Pick<Request, 'args'> | undefined): string | undefined {

@@ -36,7 +36,8 @@ interface Options extends TlsFlags, Passwords {
 
 type ChangeOptions = Options & { readonly voter?: boolean; readonly replicas?: string };
 type WaitOptions = Options & { readonly timeout: string; readonly nodes: string; readonly settled?: boolean };
-type DrainOptions = Options & { readonly timeout: string; readonly undo?: boolean; readonly replace?: boolean };
+const DRAIN_FLAGS = ['undo', 'replace', 'force'] as const;
+type DrainOptions = Options & { readonly timeout: string } & Partial<Record<(typeof DRAIN_FLAGS)[number], boolean>>;
 
 interface Output {
   readonly out: (text: string) => void;
@@ -150,6 +151,7 @@ function createProgram(
   command('drain <node>', 'Let others take over from a node, and wait until it may be stopped')
     .option('--timeout <time>', 'stop waiting after this time, with exit code 3; 0: never', '0')
     .option('--replace', 'wait for a new node to take its place, if the others are too few')
+    .option('--force', 'even if too few zones are left')
     .option('--undo', 'keep the node after all')
     .action((node: string, options: DrainOptions) => report((output) => drain(node, options, output)));
   command('forget <group>', 'Give up a group that is lost for good, and its keys').action(
@@ -209,7 +211,8 @@ async function drain(node: string, options: DrainOptions, output: Output): Promi
   readDuration(options.timeout, 0, LONGEST_WAIT_S);
   // The wait outlasts any failure, so it must not begin at a server that has no status.
   await askGroups(target);
-  await askChange(target, ['GROUP', 'DRAIN', node, ...(options.undo ? ['UNDO'] : options.replace ? ['REPLACE'] : [])]);
+  const flag = DRAIN_FLAGS.find((name) => options[name]);
+  await askChange(target, ['GROUP', 'DRAIN', node, ...(flag === undefined ? [] : [flag.toUpperCase()])]);
   return within(options.timeout, 'drained', output, async (waitMs) => {
     if (!options.undo) {
       progress?.(`node ${node} is being drained, also if this command is interrupted\n`);

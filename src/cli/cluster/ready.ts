@@ -128,9 +128,9 @@ async function readyNode(target: Target, timeoutMs: number): Promise<ClusterDocu
   return document;
 }
 
-/** Whether a cluster client can start from this node. A user who may not ask has no use for the answer. */
+/** Whether a cluster client can start from this node. Nobody needs the answer who may not ask, or if it is hidden. */
 function hasSlots(target: Target, timeoutMs: number): Promise<boolean> {
   return ask(target, ['CLUSTER', 'SLOTS'], (ranges) => Array.isArray(ranges) && ranges.length !== 0, timeoutMs).catch(
-    ({ message }: Error) => message.includes(': NOPERM '),
+    ({ message }: Error) => /: NOPERM |cluster support disabled/.test(message),
   );
 }

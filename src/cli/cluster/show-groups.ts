@@ -7,12 +7,12 @@ import { isDissolving, nodeNamesOf, workingNodes } from './groups.js';
 import { count, tableLines } from './show.js';
 
 const GROUP_HEAD = ['group', 'leader', 'other nodes', 'slots', 'keys', 'memory', 'requests/s'];
-const NODE_HEAD = ['node', 'state', 'clients', 'groups', 'leads', 'keys', 'memory', '', 'requests/s', ''];
+const NODE_HEAD = ['node', 'zone', 'state', 'clients', 'groups', 'leads', 'keys', 'memory', '', 'requests/s', ''];
 const BAR_WIDTH = 10;
 const ENDED_MOVES_SHOWN = 3;
 
 export function groupsText(document: GroupsDocument): string {
-  const { groups, replicas, moves } = document;
+  const { groups, replicas, moves, zones = [] } = document;
   const nodes = nodeNamesOf(document).length;
   const keys = groups.every(({ isMeasured }) => isMeasured)
     ? count(sumOf(groups, 'keys'), 'key')
@@ -22,7 +22,7 @@ export function groupsText(document: GroupsDocument): string {
   const lines = [
     `${count(groups.length, 'group')}, ${count(nodes, 'node')}, ${keys}, each on ${count(replicas, 'node')}`,
     '',
-    ...tableLines([NODE_HEAD, ...nodeRows(document)]),
+    ...tableLines([NODE_HEAD, ...nodeRows(document)].map((row) => (zones.length === 0 ? row.toSpliced(1, 1) : row))),
     '',
     ...tableLines([GROUP_HEAD, ...groups.map(groupRow)]),
     ...(notes.length === 0 ? [] : ['', ...notes]),
@@ -51,7 +51,14 @@ function nodeRows(document: GroupsDocument): string[][] {
   });
   const mostOf = (field: 'bytes' | 'requests'): number => Math.max(...loads.map((load) => load[field]));
   return loads.map(({ node, group, groups, led, bytes, requests }) => [
-    ...[node.name, stateOf(node, group), node.clientAddress, String(groups.length), String(led.length)],
+    ...[
+      node.name,
+      node.zone ?? '-',
+      stateOf(node, group),
+      node.clientAddress,
+      String(groups.length),
+      String(led.length),
+    ],
     ...[...sizeCells(groups), bar(bytes, mostOf('bytes'))],
     ...[requests.toLocaleString('en'), bar(requests, mostOf('requests'))],
   ]);
@@ -63,15 +70,14 @@ function sizeCells(groups: readonly GroupDocument[]): [keys: string, memory: str
 }
 
 function groupRow(group: GroupDocument): string[] {
-  const { id, nodes, slots, requestsPerSecond } = group;
+  const { id, nodes, requestsPerSecond } = group;
   const textOf = ({ name, role, isGuest, isStalled }: GroupNodeDocument): string => {
     const notes = [isGuest && 'guest', role === 'learner' && role, isStalled && 'stalled'].filter(Boolean);
     return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
   };
   const listOf = (leads: boolean): string =>
     nodes.flatMap((node) => ((node.role === 'leader') === leads ? textOf(node) : [])).join(', ') || '-';
-  const slotCount = slots.reduce((sum, [first, last]) => sum + last - first + 1, 0);
-  const figures = [String(slotCount), ...sizeCells([group])];
+  const figures = [String(slotCountOf(group)), ...sizeCells([group])];
   return [id, listOf(true), listOf(false), ...figures, requestsPerSecond.toLocaleString('en')];
 }
 
@@ -92,7 +98,24 @@ function notesOn(document: GroupsDocument): string[] {
       'this node serves nothing without a lease from a majority of the nodes: start the missing ones, or mend the network',
     ];
   if (doubt !== '') return [`this may be an old picture: ${doubt}`];
-  return [...groups.flatMap((group) => noteOn(group, document) ?? []), ...noteOnSlots(document)];
+  return [
+    ...groups.flatMap((group) => noteOn(group, document) ?? []),
+    ...notesOnZones(document),
+    ...noteOnSlots(document),
+  ];
+}
+
+function notesOnZones({ zones = [], groups }: GroupsDocument): string[] {
+  const notes = zones.flatMap(({ name, stops }) => {
+    const slots = groups.reduce((sum, group) => sum + (stops.includes(group.id) ? slotCountOf(group) : 0), 0);
+    const loss = `${count(stops.length, 'group')} with ${count(slots, 'slot')}: ${stops.join(', ')}`;
+    return stops.length === 0 ? [] : `the loss of zone ${name} would stop ${loss}`;
+  });
+  return zones.length !== 0 && notes.length === 0 ? ['the loss of any one zone would stop no group'] : notes;
+}
+
+function slotCountOf({ slots }: GroupDocument): number {
+  return slots.reduce((sum, [first, last]) => sum + last - first + 1, 0);
 }
 
 /** What changes for clients, before it does. */

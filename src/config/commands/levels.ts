@@ -27,7 +27,11 @@ const LEVELS = [
     adds: 'scripts that the leader runs, bounds on the sources of writes, stale marks and flags beside tags in a restore, strict leases, leased keys as missing ones, and search indexes',
     lastCommand: 'ft.info',
   },
-  { level: 10, adds: 'exact trimming with `~` of all but short stream entries', lastCommand: NUMBERED.at(-1) },
+  {
+    level: 10,
+    adds: 'exact trimming with `~` of all but short stream entries, zones, and maps without retired groups',
+    lastCommand: NUMBERED.at(-1),
+  },
 ] as const;
 
 // The first level of each feature that code asks for.
@@ -46,6 +50,8 @@ export const BOUNDS_LEVEL = 9;
 /** The leader runs the scripts of all nodes, and a connection's requests of all kinds share commits. */
 export const PIPELINE_LEVEL = 9;
 export const SEARCH_LEVEL = 9;
+/** Zones, relayed reports and generations, in a partitioned cluster. */
+export const ZONES_LEVEL = 10;
 export const NEWEST_LEVEL: number = LEVELS.length;
 
 const LAST_IDS: readonly number[] = LEVELS.map(({ lastCommand }) => NUMBERED.indexOf(lastCommand as string) + 1);

@@ -1,4 +1,4 @@
-/** Options for the address and role that a cluster node advertises to clients. */
+/** Options for the address, role and zone that a cluster node advertises. */
 
 import { integer } from '../types/number.js';
 import { oneOf, text } from '../types/text.js';
@@ -33,6 +33,16 @@ export const ANNOUNCE = {
   'cluster-announce-role': effective(oneOf('actual', 'master'), {
     default: 'actual',
     summary: 'master: a follower too calls itself the master, for plain clients that refuse a replica',
+    live: true,
+  }),
+  'cluster-topology': effective(oneOf('shown', 'hidden'), {
+    default: 'shown',
+    summary: 'hidden: every node looks like a single server, for clients that detect a cluster by themselves',
+  }),
+  'availability-zone': effective(text(/^[^\r\n]{0,255}$/, 'a name on one line', '<name>'), {
+    default: '',
+    defaultText: 'none',
+    summary: "the node's zone or rack; a partitioned cluster keeps each group's majority out of any one",
     live: true,
   }),
   'cluster-preferred-endpoint-type': effective(oneOf('ip', 'hostname', 'unknown-endpoint'), {

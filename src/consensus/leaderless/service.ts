@@ -36,6 +36,7 @@ export interface ServiceParts extends Omit<MembershipParts, 'node' | 'isConnecte
   readonly transport: Transport;
   readonly post: (message: FromConsensus) => void;
   readonly monotonic: () => number;
+  readonly suspendedMs?: () => number;
   readonly random: () => number;
   readonly timeoutMs: number;
   /** Whether an answer from a Raft leader is overdue. */

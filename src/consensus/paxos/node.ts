@@ -19,7 +19,7 @@ import { Seat } from './seat.js';
 import type { Shared } from './shared.js';
 
 export interface PaxosOptions<Command, Reply>
-  extends Pick<Shared<Command, Reply>, 'machine' | 'monotonic' | 'random' | 'timeoutMs'> {
+  extends Pick<Shared<Command, Reply>, 'machine' | 'monotonic' | 'suspendedMs' | 'random' | 'timeoutMs'> {
   readonly id: string;
   readonly store: Store;
   readonly send: (node: string, packet: Packet) => void;
@@ -36,7 +36,7 @@ export class PaxosNode<Command, Reply> {
   isWilling = false;
 
   constructor(options: PaxosOptions<Command, Reply>) {
-    const { id, store, machine, monotonic, random, timeoutMs } = options;
+    const { id, store, machine, monotonic, suspendedMs, random, timeoutMs } = options;
     const seat = new Seat(id, store, random);
     const post = new Post(seat, random);
     const acceptor = new Acceptor({
@@ -49,7 +49,18 @@ export class PaxosNode<Command, Reply> {
     });
     const counters = { fastChanges: 0, slowChanges: 0, leaseReads: 0, quorumReads: 0, conflicts: 0, forgotten: 0 };
     this.#options = options;
-    this.#shared = { seat, post, acceptor, machine, counters, monotonic, random, timeoutMs, highest: seat.floor };
+    this.#shared = {
+      seat,
+      post,
+      acceptor,
+      machine,
+      counters,
+      monotonic,
+      suspendedMs,
+      random,
+      timeoutMs,
+      highest: seat.floor,
+    };
     this.#proposer = new Proposer(this.#shared);
     this.#catchUp = new CatchUp(this.#shared, this.#proposer);
     this.#collector = new Collector(this.#shared, this.#proposer, store);

@@ -133,7 +133,8 @@ export class Operation<Command, Reply> {
   #read(now: number): void {
     const { shared, privileges } = this.#parts;
     const last = privileges.lastRead(this.#key);
-    if (last !== undefined && now < last.leasedUntil) {
+    const leaseTime = now + (shared.suspendedMs?.() ?? 0);
+    if (last !== undefined && leaseTime < last.leasedUntil) {
       this.#answerReads(last.value, 'leaseReads');
       return;
     }
@@ -148,7 +149,7 @@ export class Operation<Command, Reply> {
       if (isQuorum(configuration, seatsOf(isSame))) {
         const { value } = readContent(answer);
         const granted = seatsOf((one) => isSame(one) && one.type === 'leased');
-        if (isQuorum(configuration, granted)) Object.assign(read, { value, leasedUntil: now + HOLD_MS });
+        if (isQuorum(configuration, granted)) Object.assign(read, { value, leasedUntil: leaseTime + HOLD_MS });
         this.#answerReads(value, 'quorumReads');
       } else if (!this.#mustChange && isQuorum(configuration, [...answers.keys()])) {
         this.#mustChange = true;

@@ -13,7 +13,7 @@ export interface LastRead {
   readonly at: number;
   /** Its request if that has asked for a lease; otherwise 0. */
   readonly number: number;
-  /** `value` is the key's value until then. */
+  /** `value` is the key's value until then, by a clock that includes the suspends. */
   leasedUntil: number;
   value: Value;
 }

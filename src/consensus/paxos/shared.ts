@@ -15,6 +15,8 @@ export interface Shared<Command, Reply> {
   readonly counters: PaxosCounters;
   /** Milliseconds. It must not jump, and must go on while the process is stopped. */
   readonly monotonic: () => number;
+  /** The time that `monotonic` has missed so far (base/system/suspends.ts). */
+  readonly suspendedMs?: (() => number) | undefined;
   /** 0 <= n < 1. */
   readonly random: () => number;
   /** A command fails after this many milliseconds. */

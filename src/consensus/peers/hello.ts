@@ -118,16 +118,26 @@ function checked(address: unknown): string {
 }
 
 /** The JSON fields of a client address. `client` is host:port. */
-export function writeClientAddress({ tlsPort, hostname, ...plain }: ClientAddress): Readonly<Record<string, unknown>> {
-  return { client: plain.host === '' ? '' : hostPortText(plain), clientTlsPort: tlsPort, clientHostname: hostname };
+export function writeClientAddress({
+  tlsPort,
+  hostname,
+  zone,
+  ...plain
+}: ClientAddress): Readonly<Record<string, unknown>> {
+  return {
+    client: plain.host === '' ? '' : hostPortText(plain),
+    clientTlsPort: tlsPort,
+    clientHostname: hostname,
+    ...(zone && { zone }),
+  };
 }
 
 export function readClientAddress(value: Readonly<Record<string, unknown>>): ClientAddress {
-  const { client, clientTlsPort: tlsPort = 0, clientHostname: hostname = '' } = value;
+  const { client, clientTlsPort: tlsPort = 0, clientHostname: hostname = '', zone } = value;
   if (!isWord(client) || !isWord(hostname) || !Number.isInteger(tlsPort)) {
     throw new Malformed('its address for clients is none');
   }
-  return { ...hostPortOf(client), tlsPort: tlsPort as number, hostname };
+  return { ...hostPortOf(client), tlsPort: tlsPort as number, hostname, ...(typeof zone === 'string' && { zone }) };
 }
 
 function isWord(value: unknown): value is string {

@@ -62,6 +62,14 @@ export class Freshness {
     this.#index = NONE;
   }
 
+  /** Call when the clock has missed `ms`. */
+  age(ms: number): void {
+    this.since -= ms;
+    this.#indexAt -= ms;
+    this.#askedAt -= ms;
+    for (const [request, at] of this.#asked) this.#asked.set(request, at - ms);
+  }
+
   /** Call when the shards' data is replaced. */
   restart(): void {
     this.since = Number.NEGATIVE_INFINITY;

@@ -12,6 +12,7 @@ import {
   type Handlers,
   NO_REPLY,
 } from '../../acceptor/clients/handler.js';
+import type { ClientParts } from '../../acceptor/clients/parts.js';
 import { nameOf } from '../../acceptor/clients/tracking/tracking.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Name } from '../../acceptor/pubsub/delivery.js';
@@ -25,8 +26,11 @@ import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { CONN_SUBSCRIBED } from '../../engine/layout/connection.js';
 import { Failure } from '../../rings/messages/value.js';
 import { inSlices } from '../request/in-slices.js';
+import type { ClusterParts } from '../topology/parts.js';
 
 type Parts = RequestParts & SchedulingParts & PubSubParts;
+
+const NODE_IS_OUT = new Failure('CLUSTERDOWN this node has left its cluster, and gets no messages: use another node');
 
 /** Commands that a subscribed client may use in RESP2. */
 const ALLOWED: ReadonlySet<string> = new Set([
@@ -90,8 +94,8 @@ function onTopics(kind: TopicKind, work: (context: CommandContext<Parts>) => Ste
   };
 }
 
-function subscribing(kind: TopicKind): Handler<Parts> {
-  return onTopics(kind, function* (context) {
+function subscribing(kind: TopicKind): Handler<Parts & ClusterParts> {
+  const subscribe = onTopics(kind, function* (context) {
     const { server, client, connection, command, args } = context;
     const subscriber = subscriberOf(context);
     const { user } = connection;
@@ -111,6 +115,22 @@ function subscribing(kind: TopicKind): Handler<Parts> {
     updateSubscriber(server, client);
     return NO_REPLY;
   });
+  return (context) => (context.server.cluster.isOut ? NODE_IS_OUT : subscribe(context));
+}
+
+/**
+ * Closes the subscribers of a node that has left its cluster, which would otherwise wait for messages in vain. Cluster
+ * clients move a shard channel to another node only after a SUNSUBSCRIBE.
+ */
+export function dismissSubscribers(server: Parts & ClientParts): void {
+  for (const { subscriber, connection, isSubscribed } of server.clients) {
+    if (subscriber === undefined || !isSubscribed || connection.endsAfterReply) continue;
+    for (const name of eachOldest(subscriber.subscriptions.shard)) {
+      server.pubsub.unsubscribe(subscriber, 'shard', name);
+      subscriber.confirm('sunsubscribe', name, countOf(subscriber, 'shard'));
+    }
+    connection.endAfterReply();
+  }
 }
 
 /** The caller must unsubscribe from each name. A disconnect between two slices removes names too. */
@@ -146,7 +166,7 @@ function spublish({ server, args: [channel, payload] }: CommandContext<Parts>): 
   return server.publisher.publishToShard(nameOf(channel as Uint8Array), bytes, 0, bytes.length);
 }
 
-export const PUBSUB_HANDLERS: Handlers<Parts> = {
+export const PUBSUB_HANDLERS: Handlers<Parts & ClusterParts> = {
   subscribe: subscribing('channel'),
   unsubscribe: unsubscribing('channel'),
   psubscribe: subscribing('pattern'),

@@ -1,5 +1,6 @@
 /** The status document of a partitioned cluster, as one node sees it. Used by GROUP STATUS, HTTP and the command line. */
 
+import { majorityOf } from '../../base/majority.js';
 import { BINS } from '../../engine/layout/bins.js';
 import { hostPortText } from '../../rings/messages/client-address.js';
 import { hostAddressOf, isGuest } from '../../rings/messages/guest-address.js';
@@ -7,7 +8,7 @@ import { DOWN_MS, type Gossip, type Heard, type Reach } from './gossip.js';
 import { gatheringOf } from './plan/drain.js';
 import { isSeating } from './plan/seats.js';
 import { nextStep } from './plan/steps.js';
-import { upGroups, type View } from './plan/view.js';
+import { upGroups, type View, zoneOf } from './plan/view.js';
 import {
   binsOf,
   type ClusterMap,
@@ -27,6 +28,8 @@ export interface GroupNodeDocument {
   /** Absent without TLS. */
   readonly tlsPort?: number;
   readonly peerAddress: string;
+  /** Its `availability-zone`; absent without one. */
+  readonly zone?: string;
   readonly role: 'leader' | 'follower' | 'learner';
   /** The node is at home in another group. */
   readonly isGuest: boolean;
@@ -60,12 +63,20 @@ export interface GroupDocument {
   readonly requestsPerSecond: number;
 }
 
+interface ZoneDocument {
+  readonly name: string;
+  /** The groups with bins that serve now, and would not without the nodes of this zone. */
+  readonly stops: readonly GroupId[];
+}
+
 export interface GroupsDocument {
   readonly cluster: string;
   readonly replicas: number;
   /** The reporting node's group. */
   readonly group: GroupId;
   readonly groups: readonly GroupDocument[];
+  /** By name. Earlier releases leave this out. */
+  readonly zones?: readonly ZoneDocument[];
   /** Groups are getting or exchanging nodes. */
   readonly isSeating: boolean;
   /** Bins are on their way to one group, because there are no more nodes than copies. */
@@ -84,19 +95,27 @@ export interface GroupsPicture {
   readonly gossip: Gossip;
   readonly view: View;
   readonly doubt: string;
+  readonly isDiskless: boolean;
 }
 
-export function groupsDocument({ map, own, gossip, view, doubt }: GroupsPicture, now: number): GroupsDocument {
+export function groupsDocument(
+  { map, own, gossip, view, doubt, isDiskless }: GroupsPicture,
+  now: number,
+): GroupsDocument {
   const groups = liveGroups(map);
   const reachOf = (id: GroupId): Reach => {
     const reach = gossip.reachOf(id);
     return doubt === '' || reach === 'up' ? reach : 'unknown';
   };
+  const documents = groups.map((group) =>
+    groupDocument(map, view.seats, group, gossip.heardOf(group.id), reachOf(group.id), now),
+  );
   return {
     cluster: map.cluster,
     replicas: map.replicas,
     group: own,
-    groups: groups.map((group) => groupDocument(map, group, gossip.heardOf(group.id), reachOf(group.id), now)),
+    groups: documents,
+    zones: zoneDocuments(documents, isDiskless),
     isSeating: isSeating(view) || upGroups(view).some((group) => nextStep(view, group) !== undefined),
     isGathering: gatheringOf(view) !== undefined,
     doubt,
@@ -104,7 +123,30 @@ export function groupsDocument({ map, own, gossip, view, doubt }: GroupsPicture,
   };
 }
 
-function groupDocument(map: ClusterMap, group: Group, { report, at }: Heard, reach: Reach, now: number): GroupDocument {
+/** Without disks, no group serves unless most of all nodes run. */
+function zoneDocuments(groups: readonly GroupDocument[], isDiskless: boolean): ZoneDocument[] {
+  const residents = groups.flatMap(({ nodes }) => nodes.filter((node) => !node.isGuest));
+  const names = [...new Set(residents.flatMap(({ zone }) => zone ?? []))].sort();
+  const serving = groups.filter(({ isUp, bins }) => isUp && bins.length !== 0);
+  return names.map((name) => {
+    const keepsMajority = (nodes: readonly GroupNodeDocument[]): boolean =>
+      nodes.filter(({ zone, isConnected }) => zone !== name && isConnected).length >= majorityOf(nodes.length);
+    const stopsAll = isDiskless && !keepsMajority(residents);
+    const stopped = serving.filter(
+      ({ nodes }) => stopsAll || !keepsMajority(nodes.filter(({ role }) => role !== 'learner')),
+    );
+    return { name, stops: stopped.map(({ id }) => id) };
+  });
+}
+
+function groupDocument(
+  map: ClusterMap,
+  seats: number,
+  group: Group,
+  { report, at }: Heard,
+  reach: Reach,
+  now: number,
+): GroupDocument {
   const bins = binsOf(map, group.id);
   const maxmemory = report?.maxBytes ?? 0;
   const isUp = now - at < DOWN_MS;
@@ -112,12 +154,14 @@ function groupDocument(map: ClusterMap, group: Group, { report, at }: Heard, rea
     (report?.bins ?? []).reduce((total, load) => total + (bins.includes(load.bin) ? load[field] : 0), 0);
   const nodes = group.nodes.map((node): GroupNodeDocument => {
     const { name, address, peerAddress, isVoter } = node;
+    const zone = zoneOf(map, node);
     const seen = report?.nodes.find((one) => one.name === name);
     return {
       name,
       clientAddress: hostPortText({ host: address.host, port: address.port || address.tlsPort }),
       ...(address.tlsPort === 0 ? {} : { tlsPort: address.tlsPort }),
       peerAddress: hostAddressOf(peerAddress),
+      ...(zone !== '' && { zone }),
       role: name === group.leader ? 'leader' : isVoter ? 'follower' : 'learner',
       isGuest: isGuest(node),
       isConnected: isUp && (seen?.silentMs ?? 0) === 0,
@@ -138,7 +182,7 @@ function groupDocument(map: ClusterMap, group: Group, { report, at }: Heard, rea
     databases: bins.map(databaseOfBin).filter((database) => database !== 0),
     keys: sum('keys'),
     bytes: sum('bytes'),
-    maxBytes: bins.length === BINS ? maxmemory : memoryShareOf(map, group, maxmemory),
+    maxBytes: bins.length === BINS ? maxmemory : memoryShareOf(seats, group, maxmemory),
     requestsPerSecond: sum('requests'),
   };
 }

@@ -1,12 +1,23 @@
 /**
- * Spreads maps and reports. Each node asks every group's leader once a second. A leader also pushes its map to all nodes
- * when its group has changed it. Guests hear through their host.
+ * Spreads maps and reports. Once a second, each node asks some leaders, in turn. In a small cluster
+ * that is all of them; in a large one they pass on what they have heard. A leader also pushes its group's changes to all
+ * nodes. Guests hear through their host.
  */
 import { createHash } from 'node:crypto';
+import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Environment } from '../../acceptor/environment.js';
 import { LOADING } from '../../acceptor/scheduling/gate.js';
+import { ZONES_LEVEL } from '../../config/commands/levels.js';
 import type { Links } from './links/links.js';
-import { type ClusterMap, type GroupId, type GroupNode, liveGroups, residentsOf } from './protocol/map.js';
+import {
+  type ClusterMap,
+  findGroup,
+  type GroupId,
+  type GroupNode,
+  liveGroups,
+  partOf,
+  residentsOf,
+} from './protocol/map.js';
 import { checkMap } from './protocol/parse.js';
 import type { GroupReport } from './protocol/report.js';
 import type { GroupReplica } from './replica.js';
@@ -14,15 +25,29 @@ import type { GroupReplica } from './replica.js';
 export const GOSSIP_MS = 1000;
 /** A group whose leader has not reported for this long counts as down. */
 export const DOWN_MS = 4 * GOSSIP_MS;
+/** So many groups are asked in a round, and any whose report is overdue or has failed to come. */
+const ASKED = 9;
+const OVERDUE_MS = 2.5 * GOSSIP_MS;
+/** A report is passed on only if it is this much newer than the asker's. */
+const NEWER_MS = GOSSIP_MS / 2;
+/** An odd multiplier that scatters 32-bit numbers. */
+const SCATTER = 0x9e3779b1;
+/** The digest of a node that wants no map in return. */
+const WANTS_NO_MAP = '-';
 const OPTIONS = { purpose: 'gossip', timeoutMs: 2 * GOSSIP_MS };
 
 /** The reply to GROUP GOSSIP. It has the map if the sender's is different, and a report if the node leads. */
 export interface News {
   readonly map?: ClusterMap | undefined;
   readonly report?: GroupReport | undefined;
+  /** The reports of other groups that are newer than the sender's, with their ages in milliseconds. */
+  readonly relayed?: readonly (readonly [GroupReport, ageMs: number])[] | undefined;
   /** The commit index that each group has last reported. Only for a sender without a digest. */
   readonly commits?: Readonly<Record<GroupId, number>> | undefined;
 }
+
+/** By group, the age of a node's report in milliseconds. */
+export type Ages = Readonly<Record<GroupId, number>>;
 
 export interface Heard {
   readonly report: GroupReport | undefined;
@@ -40,18 +65,29 @@ export interface Heard {
  */
 export type Reach = 'up' | 'leaderless' | 'silent' | 'unknown';
 
+type GossipParts = Pick<Environment, 'elapsed' | 'log'>;
+type Replica = Pick<GroupReplica, 'map' | 'state' | 'hear'>;
+type GossipLinks = Pick<Links, 'nodesOf' | 'callNode'>;
+
 export class Gossip {
-  readonly #environment: Environment;
-  readonly #replica: GroupReplica;
-  readonly #links: Links;
+  readonly #environment: GossipParts;
+  readonly #replica: Replica;
+  readonly #links: GossipLinks;
   readonly #ownReport: () => GroupReport | undefined;
   readonly #heard = new Map<GroupId, Heard>();
   /** By group and name, whether a member has answered when it was last asked. A report starts this anew. */
   readonly #answers = new Map<GroupId, Map<string, boolean>>();
   readonly #asking = new Set<GroupId>();
+  /** Where the last round began, in this node's order of the groups. */
+  #next = 0;
   readonly #digests = new WeakMap<ClusterMap, string>();
 
-  constructor(environment: Environment, replica: GroupReplica, links: Links, ownReport: () => GroupReport | undefined) {
+  constructor(
+    environment: GossipParts,
+    replica: Replica,
+    links: GossipLinks,
+    ownReport: () => GroupReport | undefined,
+  ) {
     this.#environment = environment;
     this.#replica = replica;
     this.#links = links;
@@ -81,17 +117,53 @@ export class Gossip {
     return Math.max(0, ...news.map((one) => one?.commits?.[own] ?? 0));
   }
 
-  /** Asks all groups now. Resolves when they have answered or failed. */
-  async askAll(): Promise<void> {
-    const { map, state } = this.#replica;
-    const isOwn = (id: GroupId): boolean => id === state?.id && this.#ownReport() !== undefined;
-    const others = (map === undefined ? [] : liveGroups(map)).filter(({ id }) => !isOwn(id) && !this.#asking.has(id));
-    await Promise.all(others.map(({ id }) => this.#ask(id)));
+  /** Call once per GOSSIP_MS. */
+  askDue(): void {
+    const { elapsed } = this.#environment;
+    // Each node has an order of its own, so that reports spread fast and no leader is asked by all at once.
+    const own = Number.parseInt(this.#replica.state?.id ?? '0', 16);
+    const rank = (group: GroupId): number => Math.imul(Number.parseInt(group, 16) ^ own, SCATTER);
+    const all = this.#unasked().sort((a, b) => rank(a) - rank(b));
+    this.#next = (this.#next + ASKED) % Math.max(1, all.length);
+    const groups = [...all.slice(this.#next), ...all.slice(0, this.#next)];
+    for (const [i, group] of groups.entries()) {
+      const { report, at, error } = this.heardOf(group);
+      const relays = (report?.level ?? 0) >= ZONES_LEVEL;
+      if (i < ASKED || !relays || error !== '' || elapsed() - at > OVERDUE_MS)
+        void this.#ask(group, relays && i < ASKED && groups.length > ASKED);
+    }
+    for (const group of this.#heard.keys()) {
+      if (this.#replica.map === undefined || findGroup(this.#replica.map, group) !== undefined) continue;
+      this.#heard.delete(group);
+      this.#answers.delete(group);
+    }
   }
 
-  /** Resolves when all nodes have answered or failed. */
-  async push(): Promise<void> {
-    await Promise.allSettled(this.#others().map((node) => this.#exchange(node, true)));
+  /** Asks all groups now. Resolves when they have answered or failed. */
+  async askAll(): Promise<void> {
+    await Promise.all(this.#unasked().map((group) => this.#ask(group)));
+  }
+
+  #unasked(): GroupId[] {
+    const { map, state } = this.#replica;
+    const isOwn = (id: GroupId): boolean => id === state?.id && this.#ownReport() !== undefined;
+    return (map === undefined ? [] : liveGroups(map)).flatMap(({ id }) =>
+      isOwn(id) || this.#asking.has(id) ? [] : id,
+    );
+  }
+
+  /** Tells all nodes of the claims and of these groups. Resolves when they have answered or failed. */
+  async push(changed: readonly GroupId[]): Promise<void> {
+    const map = this.#replica.map as ClusterMap;
+    const others = this.#others();
+    const part = others.length > ASKED ? JSON.stringify(partOf(map, ({ id }) => changed.includes(id))) : undefined;
+    const sendWhole = (node: GroupNode): Promise<News> => this.#exchange(node, [JSON.stringify(this.#replica.map)]);
+    // A node refuses the part if it does not know all owners, or has an earlier release.
+    const sendPart = (node: GroupNode): Promise<unknown> =>
+      this.#call(node, [WANTS_NO_MAP, part as string]).catch((error) =>
+        error instanceof ReplyError ? sendWhole(node) : {},
+      );
+    await Promise.allSettled(others.map(part === undefined ? sendWhole : sendPart));
   }
 
   #others(): GroupNode[] {
@@ -110,21 +182,34 @@ export class Gossip {
     }
   }
 
-  answer(digest: string, heard: ClusterMap | undefined): News {
+  /** `heard` may be a part of a map. */
+  answer(digest: string, heard: ClusterMap | undefined, ages?: Ages): News {
     if (heard !== undefined) this.#replica.hear(heard);
     const { map } = this.#replica;
     return {
-      map: map && digest !== this.#digestOf(map) ? map : undefined,
+      map: map && digest !== WANTS_NO_MAP && digest !== this.#digestOf(map) ? map : undefined,
       report: this.#ownReport(),
+      relayed: ages && this.#newerThan(ages),
       commits: digest === '' ? this.#commits() : undefined,
     };
+  }
+
+  #newerThan(ages: Ages): [GroupReport, number][] {
+    const now = this.#environment.elapsed();
+    return Object.entries(ages).flatMap(([group, ageMs]) => {
+      const { report, at = 0 } = group === this.#replica.state?.id ? {} : (this.#heard.get(group) ?? {});
+      return report !== undefined && now - at < Math.min(ageMs - NEWER_MS, DOWN_MS)
+        ? [[report, Math.ceil(now - at)]]
+        : [];
+    });
   }
 
   #commits(): Record<GroupId, number> {
     return Object.fromEntries([...this.#heard].map(([group, { report }]) => [group, report?.commit ?? 0]));
   }
 
-  async #ask(group: GroupId): Promise<void> {
+  /** With `wantsRelayed`, the node is asked for the other groups' reports too. */
+  async #ask(group: GroupId, wantsRelayed = false): Promise<void> {
     const { elapsed, log } = this.#environment;
     const before = this.heardOf(group);
     const [node] = this.#links.nodesOf(group);
@@ -133,7 +218,10 @@ export class Gossip {
     const answers = this.#answers.get(group) ?? new Map<string, boolean>();
     this.#answers.set(group, answers);
     try {
-      const { map, report } = await this.#exchange(node, false);
+      const askedAt = elapsed();
+      const { map, report, relayed = [] } = await this.#exchange(node, wantsRelayed ? ['', this.#agesText] : []);
+      // Counted from the request, so that a report gets older on its way, never younger.
+      for (const [other, ageMs] of relayed) this.#noteRelayed(other, askedAt - ageMs);
       if (report?.group === group) {
         this.#heard.set(group, { report, at: elapsed(), error: '' });
         answers.clear();
@@ -141,7 +229,7 @@ export class Gossip {
       answers.set(node.name, true);
       // The node lacks something that this one knows.
       if (map !== undefined && this.#digestOf(map) !== this.#digestOf(this.#replica.map ?? map))
-        await this.#exchange(node, true);
+        await this.#exchange(node, [JSON.stringify(this.#replica.map)]);
     } catch (failure) {
       const error = (failure as Error).message;
       answers.set(node.name, error.endsWith(LOADING));
@@ -158,9 +246,19 @@ export class Gossip {
     }
   }
 
-  async #exchange(node: GroupNode, sendsMap: boolean): Promise<News> {
-    const map = this.#replica.map as ClusterMap;
-    return this.#call(node, [this.#digestOf(map), ...(sendsMap ? [JSON.stringify(map)] : [])]);
+  get #agesText(): string {
+    const now = this.#environment.elapsed();
+    const ageOf = ({ report, at }: Heard): number => (report === undefined ? 2 * DOWN_MS : Math.floor(now - at));
+    return JSON.stringify(Object.fromEntries(this.#unasked().map((id) => [id, ageOf(this.heardOf(id))])));
+  }
+
+  #noteRelayed(report: GroupReport, at: number): void {
+    const known = this.heardOf(report.group);
+    if (known.report === undefined || at > known.at) this.#heard.set(report.group, { ...known, report, at });
+  }
+
+  #exchange(node: GroupNode, words: readonly string[]): Promise<News> {
+    return this.#call(node, [this.#digestOf(this.#replica.map as ClusterMap), ...words]);
   }
 
   async #call(node: GroupNode, words: readonly string[]): Promise<News> {
@@ -175,7 +273,7 @@ export class Gossip {
     if (digest === undefined) {
       const versions = map.groups.map(({ id, version, isRetired }) => [id, version, isRetired]);
       digest = createHash('sha1')
-        .update(JSON.stringify([map.claims, versions]))
+        .update(JSON.stringify([map.claims, versions, ...(map.generation === undefined ? [] : [map.generation])]))
         .digest('base64');
       this.#digests.set(map, digest);
     }

@@ -16,6 +16,7 @@ import { Homecoming } from './membership/homecoming.js';
 import { LogCheck } from './membership/log-check.js';
 import { Membership } from './membership/membership.js';
 import { currentView, type MembershipParts } from './membership/own-group.js';
+import { Seniority } from './membership/seniority.js';
 import { Moves } from './moves.js';
 import { Transits } from './plan/transits.js';
 import type { View } from './plan/view.js';
@@ -23,6 +24,7 @@ import type { Change } from './protocol/changes.js';
 import { binsOf, type ClusterMap, findGroup, type GroupId, groupIdOf, homeOf, liveGroups } from './protocol/map.js';
 import { checkMap } from './protocol/parse.js';
 import type { GroupReport } from './protocol/report.js';
+import type { GroupState } from './protocol/state.js';
 import { GroupReplica } from './replica.js';
 import { Standing, type StandingParts } from './roster/standing.js';
 import { Shrinkage } from './shrinkage.js';
@@ -40,6 +42,7 @@ export class Groups extends GroupReplica {
   readonly membership: Membership;
   readonly logCheck: LogCheck;
   readonly standing: Standing;
+  readonly seniority: Seniority;
   readonly transits = new Transits();
   guests: Guests = NO_GUESTS;
   /** For a guest: whether its host asks the other groups, so that it need not. */
@@ -54,12 +57,17 @@ export class Groups extends GroupReplica {
     super(parts);
     this.#parts = parts;
     this.data = parts.data;
-    this.links = new Links(parts, () => this.map);
+    this.links = new Links(
+      parts,
+      () => this.map,
+      (group) => this.standing.isLost(group),
+    );
     this.gossip = new Gossip(parts, this, this.links, () => this.#report());
     this.moves = new Moves(parts, this, this.links, this.gossip);
     this.logCheck = new LogCheck(parts, this);
     this.membership = new Membership(parts, this);
     this.standing = new Standing(parts, this);
+    this.seniority = new Seniority(parts);
     this.#leader = new Leader(parts, this);
     this.#homecoming = new Homecoming(parts);
     this.#shrinkage = new Shrinkage(parts);
@@ -68,7 +76,8 @@ export class Groups extends GroupReplica {
       // `transits` must see every map, also on a node that makes no plans.
       if (this.#status !== undefined) this.view();
       if (change === undefined || !this.leads) return;
-      if (ANNOUNCED.includes(change.type)) void this.gossip.push();
+      if (ANNOUNCED.includes(change.type))
+        void this.gossip.push([(this.state as GroupState).id, ...('lost' in change ? [change.lost].flat() : [])]);
       if (change.type === 'accept') setTimeout(() => this.#measure(), RESUME_MS).unref();
     });
   }
@@ -148,7 +157,7 @@ export class Groups extends GroupReplica {
     const picture = { map, own: state.id, gossip: this.gossip, view: this.view() as View, doubt: this.logCheck.doubt };
     const { incarnation } = this.standing;
     return {
-      ...groupsDocument(picture, this.#parts.elapsed()),
+      ...groupsDocument({ ...picture, isDiskless: incarnation !== undefined }, this.#parts.elapsed()),
       ...(incarnation && { hasLease: incarnation.hasLease }),
     };
   }
@@ -170,7 +179,7 @@ export class Groups extends GroupReplica {
     const now = this.#parts.elapsed();
     if (now - this.#gossipedAt < GOSSIP_MS) return;
     this.#gossipedAt = now;
-    if (!this.isInformed) void this.gossip.askAll();
+    if (!this.isInformed) this.gossip.askDue();
     if (this.leads) this.#measure();
   }
 

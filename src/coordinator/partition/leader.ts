@@ -5,8 +5,8 @@ import { GUESTS_LEVEL } from '../../config/commands/levels.js';
 import type { ConsensusStatus } from '../../rings/messages/consensus.js';
 import type { BinSizes } from './bin-data.js';
 import { MemberWatch } from './member-watch.js';
-import { type Change, ownGroup } from './protocol/changes.js';
-import { binsOf, type ClusterMap, type GroupNode, mergeMaps } from './protocol/map.js';
+import { type Change, mapAfter, ownGroup } from './protocol/changes.js';
+import { binsOf, type ClusterMap, type GroupNode, newsOf } from './protocol/map.js';
 import type { Mover } from './protocol/mover.js';
 import type { BinLoad, GroupReport } from './protocol/report.js';
 import type { GroupState } from './protocol/state.js';
@@ -80,7 +80,7 @@ export class Leader {
     if (leader !== known.leader || JSON.stringify(nodes) !== JSON.stringify(known.nodes))
       return { type: 'describe', nodes, leader };
     const map = this.#replica.map as ClusterMap;
-    return mergeMaps(state.map, map) === state.map ? undefined : { type: 'learn', map };
+    return mapAfter(state, map) === state.map ? undefined : { type: 'learn', map: newsOf(map, state.map) };
   }
 
   report(state: GroupState, status: ConsensusStatus, mover: Mover): GroupReport {
@@ -93,6 +93,7 @@ export class Leader {
       isImporting: state.incoming !== undefined,
       maxBytes: config.current.maxmemory,
       knowsGuests: status.level >= GUESTS_LEVEL,
+      level: status.level,
       commit: status.commitIndex,
       bins: this.meter.hasMeasured ? binsOf(state.map, state.id).map((bin) => this.meter.loadOf(bin)) : [],
       nodes: this.members.reports(status, elapsed()),

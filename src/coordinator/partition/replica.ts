@@ -73,7 +73,7 @@ export class GroupReplica implements GroupLog {
   /** Merges another node's map. */
   hear(heard: ClusterMap): void {
     if (this.map?.cluster !== heard.cluster) return;
-    const map = mergeMaps(this.map, heard);
+    const map = mergeMaps(this.map, heard, this.state?.id);
     if (map !== this.map) this.#publish(map, undefined);
   }
 
@@ -98,7 +98,7 @@ export class GroupReplica implements GroupLog {
     if (state === this.state) return;
     this.state = state;
     const isSame = state !== undefined && this.map?.cluster === state.map.cluster;
-    this.#publish(isSame ? mergeMaps(this.map as ClusterMap, state.map) : state?.map, change);
+    this.#publish(isSame ? mergeMaps(this.map as ClusterMap, state.map, state.id) : state?.map, change);
   }
 
   #publish(map: ClusterMap | undefined, change: Change | undefined): void {

@@ -22,6 +22,7 @@ export function noteGreeting(client: Client, { name, container = name }: Command
 /** Undefined if the client is told the node's real role. */
 export function announcedRole(config: Config, client: Client): AnnouncedRole | undefined {
   if (!config.clusterEnabled) return undefined;
+  if (config.clusterTopology === 'hidden') return 'master';
   if (client.seeksSentinel) return 'sentinel';
   return config.clusterAnnounceRole === 'master' && !client.isClusterAware ? 'master' : undefined;
 }

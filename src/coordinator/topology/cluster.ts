@@ -66,6 +66,17 @@ export class Cluster {
     return this.isEnabled && this.status?.role !== 'leader';
   }
 
+  /** Whether clients are told that this is a cluster. */
+  get isShown(): boolean {
+    return this.isEnabled && this.#options.config.current.clusterTopology === 'shown';
+  }
+
+  /** Whether the cluster has gone on without this node, so that no message from another node reaches it. */
+  get isOut(): boolean {
+    const { groups } = this.#options;
+    return groups.map === undefined ? this.isRemoved : groups.membership.isDrained;
+  }
+
   /** Whether this node was removed from the cluster. It then receives no entries and cannot forward requests. */
   get isRemoved(): boolean {
     const replication = this.#options.replication();

@@ -78,7 +78,7 @@ export class Redirects {
   }
 
   #shouldRedirect({ connection, isClusterAware, isLink }: Client): boolean {
-    if (isLink || connection.isMemcached || connection.socket.inProcess) return false;
+    if (isLink || connection.isMemcached || connection.socket.inProcess || !this.#options.cluster.isShown) return false;
     const { clusterRedirect } = this.#options.config.current;
     return clusterRedirect === 'always' || (clusterRedirect === 'auto' && (isClusterAware || this.#isRemoved));
   }

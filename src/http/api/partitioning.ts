@@ -5,6 +5,7 @@ const GroupNode = z.object({
   name: z.string(),
   clientAddress: z.string(),
   peerAddress: z.string(),
+  zone: z.string().optional().openapi({ description: 'Its availability-zone, if it has one.' }),
   role: z.enum(['leader', 'follower', 'learner']),
   isGuest: z.boolean().openapi({ description: 'The node is at home in another group.' }),
   isConnected: z.boolean(),
@@ -59,6 +60,11 @@ export const Partitioning = z
     replicas: z.number().openapi({ description: 'Nodes in a complete group.' }),
     group: z.string().openapi({ description: "This node's home group." }),
     groups: z.array(Group).readonly(),
+    zones: z
+      .array(z.object({ name: z.string(), stops: z.array(z.string()).readonly() }))
+      .readonly()
+      .optional()
+      .openapi({ description: "The nodes' zones, each with the groups that its loss would stop." }),
     isGathering: z.boolean().openapi({ description: 'All bins are on their way to one group.' }),
     doubt: z.string().openapi({ description: "Why this node's picture may be an old one, or empty." }),
     isSeating: z.boolean().openapi({ description: 'Groups are getting or exchanging nodes.' }),

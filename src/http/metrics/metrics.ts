@@ -243,6 +243,8 @@ function addGroups(text: MetricsText, { groups }: ClusterParts): void {
   add('gauge', 'groups', 'Groups of the cluster', document.groups.length);
   add('gauge', 'groups_down', 'Groups with bins whose leader this node has not heard of lately', down.length);
   add('gauge', 'bins_owned', "Bins that this node's group owns", own.bins.length);
+  for (const { name, stops } of document.zones ?? [])
+    add('gauge', 'groups_at_risk', 'Groups with bins that the loss of a zone would stop', stops.length, { zone: name });
   const guests = groups.guests.list();
   for (const { group, usedBytes } of guests)
     add('gauge', 'guest_used_bytes', "Bytes of data in each of this node's guests", usedBytes, { group });

@@ -20,6 +20,7 @@ export function announcedAddress(
     port: clusterAnnouncePort || (plain?.port ?? numberOf(config.port)),
     tlsPort: clusterAnnounceTlsPort || (secure?.port ?? numberOf(config.tlsPort)),
     hostname: clusterAnnounceHostname,
+    ...(config.availabilityZone !== '' && { zone: config.availabilityZone }),
   };
 }
 

@@ -86,6 +86,7 @@ const ANNOUNCED = [
   'cluster-announce-port',
   'cluster-announce-tls-port',
   'cluster-announce-hostname',
+  'availability-zone',
 ] as const;
 
 /** How the log of a node with a place begins (../place/placement.ts). See ConsensusSettings. */

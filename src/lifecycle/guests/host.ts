@@ -7,6 +7,7 @@ import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Config } from '../../config/index.js';
 import { GOSSIP_MS } from '../../coordinator/partition/gossip.js';
 import type { GuestSummary, Guests } from '../../coordinator/partition/guests.js';
+import { seatOf } from '../../coordinator/partition/membership/join-protocol.js';
 import { memoryLimitOf } from '../../coordinator/partition/plan/memory.js';
 import type { View } from '../../coordinator/partition/plan/view.js';
 import {
@@ -107,7 +108,7 @@ export class Host implements Guests {
   #hasLeft({ name, seat, cluster }: Place): boolean {
     const { map, state } = this.#parts.groups;
     if (map?.cluster !== cluster || state === undefined || seat === undefined) return false;
-    return provesLeft(findGroup(map, seat.group)?.isRetired === true ? state.map : map, name, seat, true);
+    return provesLeft(findGroup(map, seat.group)?.isRetired === false ? map : state.map, name, seat, true);
   }
 
   #run(group: GroupId, what: string, task: Promise<unknown>): void {
@@ -130,7 +131,7 @@ export class Host implements Guests {
   async #store(group: Group): Promise<Place> {
     const { groups, config } = this.#parts;
     const { cluster, replicas } = groups.map as ClusterMap;
-    const seat = { group: group.id, version: group.version };
+    const seat = seatOf(group);
     const name = config.current.nodeId;
     const place: Place = { origin: 'join', name, peers: peersOf(group), replicas, cluster, seat, members: [] };
     await writePlace(this.#configOf(group.id), place);

@@ -24,17 +24,18 @@ export interface Contact {
  */
 export interface Setback {
   readonly kind: 'absent' | 'silent' | 'waiting' | 'refused';
+  readonly address: HostPort;
   readonly reason: string;
 }
 
 export function setback(kind: Setback['kind'], address: HostPort, reason: string): Setback {
-  return { kind, reason: `${hostPortText(address)}: ${reason}` };
+  return { kind, address, reason: `${hostPortText(address)}: ${reason}` };
 }
 
 /** With `keepsAlive`, the connection keeps an embedding program alive, as nothing else may meanwhile. */
 export async function contact(config: Config, address: LinkAddress, keepsAlive = true): Promise<Contact | Setback> {
   try {
-    const socket = await dial(config, address, '', []);
+    const socket = await dial(config, address, '');
     const link = new Link(socket);
     if (keepsAlive) socket.ref();
     return { address, link, local: socket.localAddress?.replace(/^::ffff:/, '') };

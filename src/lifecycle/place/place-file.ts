@@ -22,6 +22,8 @@ export interface Place {
   readonly replicas: number;
   /** '' until the cluster is partitioned. */
   readonly cluster: string;
+  /** In Unix milliseconds (partition/membership/seniority.ts). Earlier releases leave this out. */
+  readonly foundedAt?: number | undefined;
   readonly seat?: Seat | undefined;
   /** Client addresses of other nodes, for when its own group can't help. */
   readonly members: readonly HostPort[];

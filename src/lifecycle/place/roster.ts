@@ -4,6 +4,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import { majorityOf } from '../../base/majority.js';
 import { monotonic } from '../../base/system/clocks.js';
+import { leaseClock } from '../../base/system/suspends.js';
 import { parseJoin } from '../../config/peers.js';
 import type { Link } from '../../coordinator/partition/links/link.js';
 import type { Incarnation } from '../../coordinator/partition/roster/incarnation.js';
@@ -72,6 +73,7 @@ export class RosterService {
       patienceMs: PATIENCE_MS,
       replaceAfterMs: () => current.replaceAfter * 1000,
       now: monotonic,
+      leaseClock,
       randomId: () => randomBytes(8).toString('hex'),
       describe,
       holdings: (incarnation) => this.#holdings(incarnation),

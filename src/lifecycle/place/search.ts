@@ -2,6 +2,7 @@
 import { setTimeout as after } from 'node:timers/promises';
 import type { Environment } from '../../acceptor/environment.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import { majorityOf } from '../../base/majority.js';
 import { formatPeers, parseJoin, peerAddressOf } from '../../config/peers.js';
 import {
   describeSecrets,
@@ -26,9 +27,26 @@ const QUIET_MS = 3000;
 const REPEAT_LINE_MS = 60_000;
 
 type Parts = Environment & Lifecycle;
-type Unplaced = Extract<JoinReply, { type: 'unplaced' }> & { readonly local: string | undefined };
+type Unplaced = Extract<JoinReply, { type: 'unplaced' }> & Pick<Contact, 'address' | 'local'>;
 /** What one round has found at the addresses of one entry, other than a place. */
 type Findings = (Setback | Unplaced)[];
+
+/**
+ * The nodes that have answered without a place, and all that the entries lead to. The absent ones may have a cluster. A
+ * name with addresses of both families counts as many nodes as it has of one.
+ */
+function attendanceOf(found: readonly Findings[]): { readonly answering: number; readonly listed: number } {
+  const runsOf = (findings: Findings): number =>
+    new Set(findings.flatMap((one) => ('type' in one ? one.run : []))).size;
+  const absent = found.flatMap((findings) => {
+    const ofFamily = (isV6: boolean): Findings => findings.filter(({ address }) => address.host.includes(':') === isV6);
+    const all = ofFamily(true).length > ofFamily(false).length ? ofFamily(true) : ofFamily(false);
+    const silent = all.filter((one) => 'kind' in one).map(({ address }) => hostPortText(address));
+    return silent.slice(0, Math.max(0, all.length - runsOf(findings)));
+  });
+  const answering = runsOf(found.flat());
+  return { answering, listed: answering + new Set(absent).size };
+}
 
 export class Search {
   readonly name: string;
@@ -63,8 +81,13 @@ export class Search {
       const refusal = setbacks.find(({ kind }) => kind === 'refused');
       if (refusal !== undefined && waiting === undefined) throw new Error(`can't join ${refusal.reason}`);
       const self = this.#founderIn(found, elapsed() - since);
-      if (self !== undefined) return this.found(this.name, self.local);
-      const reason = (refusal ?? waiting)?.reason ?? `no member answers at ${entries.map(hostPortText).join(', ')}`;
+      const { answering, listed } = attendanceOf(found);
+      if (self !== undefined && answering >= majorityOf(listed)) return this.found(this.name, self.local);
+      const absence =
+        self === undefined
+          ? `no member answers at ${entries.map(hostPortText).join(', ')}`
+          : `a new cluster needs ${majorityOf(listed)} of the ${listed} nodes in 'join', and has ${answering}`;
+      const reason = (refusal ?? waiting)?.reason ?? absence;
       if (elapsed() - since > QUIET_MS) {
         this.#say(`This node can't join yet: ${reason}`, "if this lasts, check 'join' and that those nodes run");
       }
@@ -85,7 +108,7 @@ export class Search {
   /** The place of a cluster's first node. */
   async found(name: string, local?: string): Promise<Place> {
     const peers = `${name}=${await this.#peerAddress(local)}`;
-    return { origin: 'found', name, peers, replicas: this.#replicas, cluster: '', members: [] };
+    return { origin: 'found', name, peers, replicas: this.#replicas, cluster: '', foundedAt: Date.now(), members: [] };
   }
 
   /** Resolves when this machine can listen at `host`. An address that it does not have is left to fail then. */
@@ -131,16 +154,29 @@ export class Search {
     const common = { name, replicas: this.#replicas, members: [{ host: address.host, port: address.port }] };
     switch (reply.type) {
       case 'unplaced':
-        return { ...reply, local };
+        return { ...reply, address, local };
       case 'ask':
         return referrals === 0
           ? setback('waiting', address, 'its groups are changing')
           : this.#follow(reply, referrals);
       case 'begin':
-        return { ...common, origin: 'begin', peers: `${name}=${peerAddress}`, cluster: reply.cluster };
+        return {
+          ...common,
+          origin: 'begin',
+          peers: `${name}=${peerAddress}`,
+          cluster: reply.cluster,
+          foundedAt: reply.foundedAt,
+        };
       case 'member': {
         const peers = formatPeers(reply.peers);
-        return { ...common, origin: 'join', peers, cluster: reply.cluster, seat: reply.seat };
+        return {
+          ...common,
+          origin: 'join',
+          peers,
+          cluster: reply.cluster,
+          foundedAt: reply.foundedAt,
+          seat: reply.seat,
+        };
       }
       default:
         return setback(reply.type === 'refused' ? 'refused' : 'waiting', address, reply.reason);
@@ -184,6 +220,7 @@ export class Search {
       clusterName,
       databases,
       storage: current.clusterStorage,
+      zone: current.availabilityZone,
       cluster: this.#former?.cluster ?? '',
       secret,
     };

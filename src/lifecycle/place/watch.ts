@@ -6,19 +6,21 @@
 import { formatPeers, parseJoin } from '../../config/peers.js';
 import type { News } from '../../coordinator/partition/gossip.js';
 import type { LinkAddress } from '../../coordinator/partition/links/dial.js';
-import type { Seat } from '../../coordinator/partition/membership/join-protocol.js';
+import { type Seat, seatOf } from '../../coordinator/partition/membership/join-protocol.js';
 import {
   binsOf,
   type ClusterMap,
   findGroup,
   type Group,
   groupIdOf,
+  isOldFor,
   liveGroups,
   residentsOf,
 } from '../../coordinator/partition/protocol/map.js';
 import { checkMap } from '../../coordinator/partition/protocol/parse.js';
 import { isGuest } from '../../rings/messages/guest-address.js';
 import type { ServerParts } from '../wiring/index.js';
+import { OriginWatch } from './origins.js';
 import { type Place, writePlace } from './place-file.js';
 
 const REVIEW_MS = 250;
@@ -29,7 +31,7 @@ const QUIET_MS = 2500;
 /** Whether `map` proves that nothing needs the log of node `name`, which had `seat` as a resident or as a guest. */
 export function provesLeft(map: ClusterMap, name: string, seat: Seat, asGuest = false): boolean {
   const group = findGroup(map, seat.group);
-  if (group === undefined) return false;
+  if (group === undefined) return isOldFor(map, seat);
   if (group.isRetired) return binsOf(map, group.id).length === 0;
   return group.version > seat.version && !lists(group, name, asGuest);
 }
@@ -42,6 +44,7 @@ export class PlaceWatch {
   readonly #server: ServerParts;
   readonly #onFree: () => void;
   readonly #timer: NodeJS.Timeout;
+  readonly #origins: OriginWatch;
   #place: Place | undefined;
   /** The map that the place file reflects. */
   #remembered: ClusterMap | undefined;
@@ -59,7 +62,9 @@ export class PlaceWatch {
     this.#server = server;
     this.#place = place;
     this.#onFree = onFree;
+    this.#origins = new OriginWatch(server, () => this.#place);
     this.#timer = setInterval(() => {
+      this.#origins.review();
       this.#review ??= this.#run().finally(() => {
         this.#review = undefined;
       });
@@ -69,6 +74,7 @@ export class PlaceWatch {
   /** Resolves when the file is no longer being written. */
   async close(): Promise<void> {
     clearInterval(this.#timer);
+    this.#origins.close();
     await this.#writing;
   }
 
@@ -101,13 +107,13 @@ export class PlaceWatch {
     const known: Place = this.#place ?? { origin: 'options', name, peers, replicas: 0, cluster: '', members: [] };
     const others = liveGroups(map).flatMap((one) => residentsOf(one).filter((node) => node.name !== name));
     // Only a group's first node has a seat before the map lists it.
-    const first = wasMember || known.origin === 'begin' ? { group: group.id, version: 0 } : undefined;
+    const first = wasMember || known.origin === 'begin' ? { ...seatOf(group), version: 0 } : undefined;
     const place: Place = {
       ...known,
       peers: isMember && known.origin !== 'options' ? peersOf(group) : known.peers,
       replicas: map.replicas,
       cluster: map.cluster,
-      seat: isMember ? { group: group.id, version: group.version } : (known.seat ?? first),
+      seat: isMember ? seatOf(group) : (known.seat ?? first),
       members: others.map((node) => groups.links.addressOf(node)).filter(({ port }) => port !== 0),
     };
     if (JSON.stringify(place) !== JSON.stringify(this.#place)) await this.#store(place);

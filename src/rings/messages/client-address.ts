@@ -11,6 +11,8 @@ export interface ClientAddress extends HostPort {
   readonly tlsPort: number;
   /** A name in addition to `host`, for clients that check it against a certificate. */
   readonly hostname: string;
+  /** The node's `availability-zone`, if it has one. Earlier releases leave this out. */
+  readonly zone?: string;
 }
 
 export const NOWHERE: ClientAddress = { host: '', port: 0, tlsPort: 0, hostname: '' };

@@ -15,7 +15,7 @@ export function guestGroupOf(peerAddress: string): string | undefined {
 }
 
 export function isGuest({ peerAddress }: { readonly peerAddress: string }): boolean {
-  return GUEST.test(peerAddress);
+  return peerAddress.includes('/') && GUEST.test(peerAddress);
 }
 
 /** Any other address is returned as it is. */

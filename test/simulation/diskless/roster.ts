@@ -125,6 +125,7 @@ export class RosterProcess extends Process {
     super(world, name);
     this.keeper = new Keeper({
       ...{ roundMs: ROUND_MS, patienceMs: 10_000, replaceAfterMs: () => 0, now: this.now, randomId: this.randomId },
+      leaseClock: this.now,
       describe: () => ({ name, address: addressOf(name), options: {}, replicas: 1 }),
       holdings: (incarnation) => {
         const logs = this.group?.incarnation === incarnation ? [this.group.state.id] : [];

@@ -1,37 +1,9 @@
 import { expect, it } from 'vitest';
 import { drainRefusal } from '../../../src/coordinator/partition/plan/drain.js';
 import { binsOf, liveGroups, residentsOf } from '../../../src/coordinator/partition/protocol/map.js';
-import { isGuest } from '../../../src/rings/messages/guest-address.js';
 import { Random } from '../../support/random.js';
-import { sized } from '../../support/seed.js';
+import { peakBytes, SEEDS, settle, textOf } from './settle.js';
 import { MAXMEMORY, World } from './world.js';
-
-/** `SEATS_SEEDS=1000` for more, `SEATS_SEED=7` for one. */
-const { SEATS_SEED, SEATS_SEEDS = sized(8) } = process.env;
-const SEEDS = SEATS_SEED
-  ? SEATS_SEED.split(',').map(Number)
-  : Array.from({ length: Number(SEATS_SEEDS) }, (_, i) => i + 1);
-const TICKS_MAX = 2000;
-const CALM_TICKS = 8;
-
-function textOf({ map }: World): string {
-  const nodeText = ({ name, isVoter, peerAddress }: { name: string; isVoter: boolean; peerAddress: string }) =>
-    `${name}${isGuest({ peerAddress }) ? "'" : ''}${isVoter ? '' : '+'}`;
-  return liveGroups(map)
-    .map(({ id, nodes }) => `${nodes.map(nodeText).join(' ')}: ${binsOf(map, id).length}`)
-    .join('\n');
-}
-
-/** Returns the most bytes that a node has had meanwhile. */
-function settle(world: World): number {
-  let most = 0;
-  for (let ticks = 0, calm = 0; calm < CALM_TICKS; ticks++) {
-    if (ticks === TICKS_MAX) throw new Error(`it does not settle:\n${textOf(world)}`);
-    calm = world.tick() ? 0 : calm + 1;
-    most = Math.max(most, ...[...world.names].map((name) => world.bytesOf(name)));
-  }
-  return most;
-}
 
 function expectSeated(world: World): void {
   const { map, names, replicas } = world;
@@ -91,7 +63,7 @@ it.each(SEEDS)('a full cache grows within its memory, with few copies (SEATS_SEE
   for (let nodes = 4; nodes <= 7; nodes++) {
     const before = world.copies;
     world.join();
-    expect(settle(world)).toBeLessThanOrEqual(1.1 * MAXMEMORY);
+    expect(peakBytes(world)).toBeLessThanOrEqual(1.1 * MAXMEMORY);
     expectSeated(world);
     expect(world.copies - before).toBeLessThanOrEqual(2);
   }

@@ -3,9 +3,10 @@
  * which the other groups are up to a second and a half old. Raft, the copying of data and the balancer are models.
  */
 
+import { ZONES_LEVEL } from '../../../src/config/commands/levels.js';
 import { evacuationOf } from '../../../src/coordinator/partition/plan/drain.js';
 import { groupToJoin, isSeating } from '../../../src/coordinator/partition/plan/seats.js';
-import { nextStep, type Step } from '../../../src/coordinator/partition/plan/steps.js';
+import { mustSettle, nextStep, type Step } from '../../../src/coordinator/partition/plan/steps.js';
 import { Transits } from '../../../src/coordinator/partition/plan/transits.js';
 import {
   type GroupView,
@@ -39,6 +40,8 @@ const LAG_TICKS = 3;
 /** As in partition/membership/upkeep.ts. */
 const SETTLE_TICKS = 3;
 const BINS_A_TICK = 4;
+/** The leaders of more groups share one view, or a tick would take too long. */
+const OWN_VIEWS_MAX = 30;
 
 export class World {
   readonly #random: Random;
@@ -65,28 +68,32 @@ export class World {
   #history: ClusterMap[] = [];
   #count = 0;
 
-  constructor(random: Random, replicas: number, bytes: number) {
+  /** By node. */
+  readonly zones = new Map<string, string>();
+
+  constructor(random: Random, replicas: number, bytes: number, zone = '') {
     this.#random = random;
     this.replicas = replicas;
     this.#binBytes = bytes / SLOT_BINS;
     const id = this.#newId();
     this.map = firstMap('cluster', replicas, id);
-    this.#begin(id, this.#newName());
+    this.#begin(id, this.#newName(zone));
   }
 
   #newId(): string {
     return this.#random.word().toString(16).padStart(8, '0');
   }
 
-  #newName(): string {
+  #newName(zone: string): string {
     const name = `n${++this.#count}`;
     this.names.add(name);
+    this.zones.set(name, zone);
     return name;
   }
 
   #begin(id: string, name: string): void {
     this.#reportedAt.set(id, this.now + TICK_MS * this.#random.between(1, LAG_TICKS + 3));
-    this.map = withGroup(this.map, { ...newGroup(id), leader: name, nodes: [member(name, `${name}:1`, true)] });
+    this.map = withGroup(this.map, { ...newGroup(id), leader: name, nodes: [this.#member(name, `${name}:1`, true)] });
   }
 
   #change(id: string, change: (group: Group) => Partial<Group>): void {
@@ -94,8 +101,21 @@ export class World {
     this.map = withGroup(this.map, { ...group, ...change(group), version: group.version + 1 });
   }
 
-  join(): void {
-    this.#joining.set(this.#newName(), this.now);
+  #member(name: string, peerAddress: string, isVoter: boolean): GroupNode {
+    return { name, peerAddress, address: { ...NOWHERE, zone: this.zones.get(name) ?? '' }, isVoter };
+  }
+
+  join(zone = ''): void {
+    this.#joining.set(this.#newName(zone), this.now);
+  }
+
+  /** As CONFIG SET does. */
+  setZone(name: string, zone: string): void {
+    this.zones.set(name, zone);
+    for (const { id } of liveGroups(this.map))
+      this.#change(id, ({ nodes }) => ({
+        nodes: nodes.map((one) => this.#member(one.name, one.peerAddress, one.isVoter)),
+      }));
   }
 
   drain(name: string): void {
@@ -108,13 +128,18 @@ export class World {
     this.#diedAt.set(name, this.now);
   }
 
+  revive(name: string): void {
+    this.names.add(name);
+    this.#diedAt.delete(name);
+  }
+
   bytesOf(name: string): number {
     const groups = liveGroups(this.map).filter(({ nodes }) => nodes.some((node) => node.name === name));
     return groups.reduce((sum, { id }) => sum + this.#bytesIn(this.map, id), 0);
   }
 
-  #bytesIn({ claims }: ClusterMap, id: string): number {
-    return claims.reduce((sum, { owner }, bin) => sum + (owner === id && bin < SLOT_BINS ? this.#binBytes : 0), 0);
+  #bytesIn(map: ClusterMap, id: string): number {
+    return binsOf(map, id).filter((bin) => bin < SLOT_BINS).length * this.#binBytes;
   }
 
   view(map = this.map, awaitsNode = false, hasReported = (_: string) => true): View {
@@ -127,7 +152,12 @@ export class World {
     const bytes = this.#bytesIn(map, group);
     return {
       ...{ group, leader, exports: 0, isExporting: false, isImporting: false, moves: [] },
-      ...{ maxBytes: MAXMEMORY, knowsGuests: true, bins: [{ bin: 0, keys: 0, requests: 0, bytes }] },
+      ...{
+        maxBytes: MAXMEMORY,
+        knowsGuests: true,
+        level: ZONES_LEVEL,
+        bins: [{ bin: 0, keys: 0, requests: 0, bytes }],
+      },
       nodes: nodes.map(({ name }) => ({ name, lag: 0, silentMs: this.now - (this.#diedAt.get(name) ?? this.now) })),
     };
   }
@@ -139,7 +169,8 @@ export class World {
     this.#history = [this.map, ...this.#history.slice(0, LAG_TICKS)];
     for (const [name, at] of this.#joining) if (at <= this.now) this.#admit(name);
     let isWaiting = false;
-    for (const { id } of liveGroups(this.map)) isWaiting = this.#lead(id) || isWaiting;
+    const shared = liveGroups(this.map).length > OWN_VIEWS_MAX ? this.view() : undefined;
+    for (const { id } of liveGroups(this.map)) isWaiting = this.#lead(id, shared) || isWaiting;
     this.#moveBins();
     const isListed = (name: string) => liveGroups(this.map).some(({ nodes }) => nodes.some((one) => one.name === name));
     const isMissed = [...this.#diedAt].some(([name, at]) => isListed(name) && this.now <= at + 2 * REPLACE_MS);
@@ -148,17 +179,15 @@ export class World {
 
   #admit(name: string): void {
     this.#joining.delete(name);
-    const group = groupToJoin(this.view(), name);
+    const group = groupToJoin(this.view(), name, this.zones.get(name));
     if (group === undefined) this.#begin(this.#newId(), name);
     else {
-      this.#change(group.id, ({ nodes }) => ({ nodes: [...nodes, member(name, `${name}:1`, false)] }));
+      this.#change(group.id, ({ nodes }) => ({ nodes: [...nodes, this.#member(name, `${name}:1`, false)] }));
       this.#carryOut(group.id, { type: 'promote', node: name });
     }
   }
 
-  /** Returns whether the leader waits for something. */
-  #lead(id: string): boolean {
-    this.#elect(id);
+  #viewAt(id: string): View {
     const lag = Math.min(this.#random.below(LAG_TICKS + 1), (this.#lags.get(id) ?? 0) + 1, this.#history.length - 1);
     const map = withGroup(this.#history[lag] as ClusterMap, findGroup(this.map, id) as Group);
     const transits = this.#transits.get(id) ?? new Transits();
@@ -170,13 +199,19 @@ export class World {
       return isMine(old) || isMine(claim) ? claim : old;
     });
     const hasReported = (group: string) => group === id || (this.#reportedAt.get(group) as number) <= this.now;
-    const view = this.view({ ...map, claims }, transits.note(map, this.now, hasReported), hasReported);
-    const step = nextStep(view, view.groups.find((one) => one.id === id) as GroupView);
+    return this.view({ ...map, claims }, transits.note(map, this.now, hasReported), hasReported);
+  }
+
+  /** Returns whether the leader waits for something. */
+  #lead(id: string, shared: View | undefined): boolean {
+    this.#elect(id);
+    const view = shared ?? this.#viewAt(id);
+    const own = view.groups.find((one) => one.id === id) as GroupView;
+    const step = nextStep(view, own);
     const last = this.#due.get(id);
     const due = { step: JSON.stringify(step), ticks: last?.step === JSON.stringify(step) ? (last?.ticks ?? 0) + 1 : 0 };
     this.#due.set(id, due);
-    if (step !== undefined && (step.type === 'invite' || step.type === 'promote' || due.ticks >= SETTLE_TICKS))
-      this.#carryOut(id, step);
+    if (step !== undefined && (!mustSettle(view, own, step) || due.ticks >= SETTLE_TICKS)) this.#carryOut(id, step);
     return step !== undefined || view.awaitsNode;
   }
 
@@ -208,7 +243,7 @@ export class World {
     } else if (step.type === 'invite') {
       this.copies += Number(hasBins);
       this.invitations++;
-      this.#change(id, ({ nodes }) => ({ nodes: [...nodes, member(step.node, step.address, false)] }));
+      this.#change(id, ({ nodes }) => ({ nodes: [...nodes, this.#member(step.node, step.address, false)] }));
     } else if (step.type === 'promote') {
       const key = `${id} ${step.node}`;
       if (!this.#nominees.has(key))
@@ -247,8 +282,4 @@ export class World {
       this.map = { ...this.map, claims };
     }
   }
-}
-
-function member(name: string, peerAddress: string, isVoter: boolean): GroupNode {
-  return { name, peerAddress, address: NOWHERE, isVoter };
 }

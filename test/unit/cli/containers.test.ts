@@ -1,4 +1,5 @@
 /** The Dockerfile and the Kubernetes example use options, ports and files that exist. */
+import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { runCluster } from '../../../src/cli/cluster/main.js';
@@ -52,6 +53,16 @@ it.each([
       clusterSecret: 'sixteen-characters',
     },
   });
+  expect(all(manifest, /--join=(.+)/g)[0]).toMatch(/-0\..*-1\..*-2\./);
+  const [script = ''] = all(manifest, /command: \[sh, -c, 'exec ringshard (.+)', ringshard\]/g);
+  const argumentsWith = (ZONE: string) =>
+    execFileSync('sh', ['-c', `echo ${script}`, 'ringshard', '--next'], {
+      env: { ZONE, MACHINE: 'machine' },
+      encoding: 'utf8',
+    });
+  expect(['zone', ''].map(argumentsWith)).toEqual(
+    ['zone', 'machine'].map((name) => `--availability-zone=${name} --next\n`),
+  );
   expect(all(manifest, /containerPort: (\d+)/g).join(' ')).toBe(all(dockerfile, /^EXPOSE (.+)$/gm)[0]);
 });
 

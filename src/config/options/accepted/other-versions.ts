@@ -14,7 +14,7 @@ const NAMES = [
   ...['repl-rdb-channel', 'replica-full-sync-buffer-limit', 'slowlog-entry-max-argc', 'slowlog-entry-max-string-len'],
   ...['stream-idmp-duration', 'stream-idmp-maxsize', 'vset-force-single-threaded-execution'],
 
-  ...['active-defrag-cycle-us', 'availability-zone', 'cluster-announce-client-ipv4', 'cluster-announce-client-ipv6'],
+  ...['active-defrag-cycle-us', 'cluster-announce-client-ipv4', 'cluster-announce-client-ipv6'],
   ...['cluster-announce-client-port', 'cluster-announce-client-tls-port', 'cluster-blacklist-ttl', 'cluster-databases'],
   ...['cluster-manual-failover-timeout', 'cluster-slot-migration-log-max-len'],
   ...['debug-context', 'dual-channel-replication-enabled', 'enable-debug-assert', 'events-per-io-thread'],

@@ -10,6 +10,7 @@ import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { PubSubParts } from '../../../acceptor/pubsub/parts.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { NODE_USER } from '../../../config/cluster-secret.js';
 import { latin1 } from '../../../config/commands/ascii.js';
 import { PROTOCOL_RESP2, PROTOCOL_RESP3 } from '../../../engine/layout/batch.js';
 import { CONN_AUTHENTICATED, CONN_NO_TOUCH_FLAG } from '../../../engine/layout/connection.js';
@@ -22,6 +23,7 @@ import type { ClusterParts } from '../../topology/parts.js';
 import { discardTransaction } from '../../transactions/multi/state.js';
 import type { WatchParts } from '../../transactions/watches.js';
 import { markClusterAware } from '../cluster/helpers.js';
+import { logInNode } from '../partition/link.js';
 import { endSubscriptions, updateSubscriber } from '../pubsub.js';
 import { MODULE_LIST } from '../server/modules.js';
 import { endTracking } from './tracking.js';
@@ -56,7 +58,8 @@ function auth(context: CommandContext<Parts>): Answer {
   }
   const [first, second] = args as readonly [Uint8Array, Uint8Array?];
   if (second === undefined) return logIn(context, DEFAULT_USER, first, 'AUTH') ?? OK;
-  return logIn(context, latin1(first), second, 'AUTH') ?? OK;
+  const user = latin1(first);
+  return (user === NODE_USER ? logInNode(context, second) : undefined) ?? logIn(context, user, second, 'AUTH') ?? OK;
 }
 
 /** Returns undefined on success. */
@@ -136,17 +139,19 @@ function hello(context: CommandContext<Parts>): Answer {
     acceptor.records.setProtocol(connection, version === '3' ? PROTOCOL_RESP3 : PROTOCOL_RESP2);
     updateSubscriber(server, client);
   }
+  const { availabilityZone } = server.config.current;
   return new Map<Value, Value>([
     ['server', 'redis'],
     ['version', REDIS_VERSION],
     ['proto', acceptor.records.protocol(connection)],
     ['id', client.id],
-    ['mode', server.cluster.isEnabled ? 'cluster' : 'standalone'],
+    ['mode', server.cluster.isShown ? 'cluster' : 'standalone'],
     [
       'role',
       server.cluster.isFollower && announcedRole(server.config.current, client) === undefined ? 'replica' : 'master',
     ],
     ['modules', MODULE_LIST],
+    ...(availabilityZone === '' ? [] : [['availability_zone', availabilityZone] as const]),
   ]);
 }
 

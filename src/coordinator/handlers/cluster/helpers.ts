@@ -22,12 +22,17 @@ function onlyIf(isAllowed: (context: CommandContext<ClusterParts>) => boolean): 
     wrapHandlers(handlers, (handler) => (context) => (isAllowed(context) ? handler(context) : DISABLED));
 }
 
+/** Operators and nodes need these also with `cluster-topology hidden`. No client library knows them. */
+const OWN_CONTAINERS: readonly (string | undefined)[] = ['raft', 'group'];
+
 /** Requires cluster mode. */
-export const inCluster: Guard = onlyIf(({ server }) => server.cluster.isEnabled);
+export const inCluster: Guard = onlyIf(({ server: { cluster }, command }) =>
+  OWN_CONTAINERS.includes(command.container) ? cluster.isEnabled : cluster.isShown,
+);
 
 /** Requires cluster mode or a drop-in client, which sees a cluster of one node. */
 export const inAnyCluster: Guard = onlyIf(
-  ({ server, client }) => server.cluster.isEnabled || client.dropInFor !== undefined,
+  ({ server, client }) => server.cluster.isShown || client.dropInFor !== undefined,
 );
 
 /** Returns the topology with the addresses that suit this client. Throws a Failure if it is not known yet. */
@@ -56,7 +61,7 @@ export function slotRangeOf(start: string | undefined, end: string | undefined):
 /** Marks the client as cluster-aware, which allows redirecting it to another node. */
 export function markClusterAware({ server, client }: CommandContext<ClusterParts>): void {
   // One request's CLUSTER SLOTS must not limit the others' KEYS and FLUSHALL to one group.
-  if (client.isShared) return;
+  if (client.isShared || server.cluster.isEnabled !== server.cluster.isShown) return;
   client.isClusterAware = true;
   server.redirects.apply(client);
 }

@@ -36,7 +36,7 @@ export const CLUSTER: Section<ClusterParts & Environment> = {
   title: 'Cluster',
   isDefault: true,
   fields: (parts) => ({
-    cluster_enabled: parts.cluster.isEnabled ? 1 : 0,
+    cluster_enabled: parts.cluster.isShown ? 1 : 0,
     ...storageFields(parts),
     ...groupFields(parts),
   }),

@@ -42,7 +42,7 @@ function fields(
   ];
   const listeners = listening.map(({ name, host, port }) => `name=${name},bind=${host},port=${port}`);
   if (socketPath() !== undefined) listeners.push(`name=unix,bind=${socketPath()}`);
-  const { hz, port } = config.current;
+  const { hz, port, availabilityZone } = config.current;
   return {
     redis_version: REDIS_VERSION,
     redis_git_sha1: COMMIT.replace('-dirty', ''),
@@ -52,7 +52,7 @@ function fields(
     feature_level: gate.level,
     max_feature_level: supportedLevel(config.current),
     node_version: process.versions.node,
-    redis_mode: role === 'sentinel' ? role : cluster.isEnabled ? 'cluster' : 'standalone',
+    redis_mode: role === 'sentinel' ? role : cluster.isShown ? 'cluster' : 'standalone',
     os: `${type()} ${release()} ${machine()}`,
     arch_bits: 64,
     multiplexing_api: 'libuv',
@@ -68,6 +68,7 @@ function fields(
     lru_clock: Math.floor(time / 1000) & LRU_CLOCK_MASK,
     executable: resolve(process.argv[1] ?? process.execPath),
     config_file: config.file === undefined ? '' : resolve(config.file),
+    ...(availabilityZone !== '' && { availability_zone: availabilityZone }),
     io_threads_active: ioThreads().length === 0 ? 0 : 1,
     ...Object.fromEntries(ioThreads().map((clients, i) => [`io_thread_${i + 1}`, `clients=${clients}`])),
     ...Object.fromEntries(listeners.map((text, i) => [`listener${i}`, text])),

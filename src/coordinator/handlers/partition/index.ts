@@ -13,6 +13,7 @@ import type { PubSubParts } from '../../../acceptor/pubsub/parts.js';
 import { Failure, OK, Verbatim } from '../../../rings/messages/value.js';
 import type { LeaderlessParts } from '../../leaderless/leaderless.js';
 import { parseJoinRequest } from '../../partition/membership/join-protocol.js';
+import { parseOrigin } from '../../partition/membership/seniority.js';
 import { parseGroupId } from '../../partition/protocol/parse.js';
 import { SYNTAX_ERROR } from '../../request/arguments.js';
 import type { ClusterParts } from '../../topology/parts.js';
@@ -40,8 +41,14 @@ async function join({ server, words }: Context): Promise<Answer> {
   return new Verbatim(JSON.stringify(await server.groups.membership.join(parseJoinRequest(words[0] as string))));
 }
 
+function origin({ server: { groups }, words }: Context): Answer {
+  const other = parseOrigin(words[0] as string);
+  if (other.address.port !== 0) groups.seniority.hear(other, other.address);
+  return new Verbatim(JSON.stringify(groups.seniority.origin));
+}
+
 async function drain({ server, words }: Context): Promise<Answer> {
-  await server.groups.membership.drain(words[0] as string, flagOf(words, 'UNDO', 'REPLACE'));
+  await server.groups.membership.drain(words[0] as string, flagOf(words, 'UNDO', 'REPLACE', 'FORCE'));
   return OK;
 }
 
@@ -51,11 +58,12 @@ async function forget({ server, words }: Context): Promise<Answer> {
   return OK;
 }
 
-/** GROUP JOIN, DRAIN and FORGET. */
+/** GROUP JOIN, ORIGIN, DRAIN and FORGET. */
 const MEMBER_HANDLERS: Handlers<ClusterParts & Environment> = {
   'group|drain': drain,
   'group|forget': forget,
   'group|join': join,
+  'group|origin': origin,
 };
 
 type Parts = Environment & ShardParts & ClientParts & PubSubParts & LeaderlessParts;

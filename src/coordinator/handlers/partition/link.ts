@@ -1,4 +1,5 @@
-/** GROUP ENTER group, and GROUP LINK cluster [protocol database hops [user rule...]]: the receiving end of links. */
+/** The receiving end of links: their login, GROUP ENTER group, and GROUP LINK cluster [protocol database hops [user rule...]]. */
+import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../../acceptor/clients/handler.js';
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
@@ -7,6 +8,7 @@ import type { Environment } from '../../../acceptor/environment.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import { LOADING } from '../../../acceptor/scheduling/gate.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import { provenKey, secretsOf } from '../../../config/cluster-secret.js';
 import { PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY, PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
 import { CONN_MEMCACHED, CONN_RESTRICTED } from '../../../engine/layout/connection.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
@@ -17,6 +19,32 @@ import type { ClusterParts } from '../../topology/parts.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & ClusterParts;
 type Context = CommandContext<Parts>;
+
+const CHALLENGE_BYTES = 16;
+/** By connection, the challenge that it may answer once. */
+const challenges = new WeakMap<object, string>();
+
+/**
+ * AUTH as NODE_USER. An empty password asks for a challenge, and the next proves the `cluster-secret` for that. Returns
+ * undefined if the login fails.
+ */
+export function logInNode(
+  { server, connection }: CommandContext<Environment & ClientParts & ClusterParts>,
+  proofs: Uint8Array,
+): Answer | undefined {
+  const { keys } = secretsOf(server.config.current);
+  const challenge = challenges.get(connection);
+  challenges.delete(connection);
+  if (keys.length === 0 || !server.cluster.isEnabled) return undefined;
+  if (proofs.length === 0) {
+    const next = randomBytes(CHALLENGE_BYTES).toString('hex');
+    challenges.set(connection, next);
+    return next;
+  }
+  if (challenge === undefined || provenKey(keys, ['link', challenge], proofs) === undefined) return undefined;
+  server.access.admitNode(connection);
+  return OK;
+}
 
 async function link(context: Context): Promise<Answer> {
   const { server, client, words } = context;

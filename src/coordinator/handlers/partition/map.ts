@@ -49,11 +49,13 @@ function status({ server }: Context): Answer {
   return new Verbatim(JSON.stringify(document));
 }
 
-function gossip({ server, words: [digest = '', map] }: Context): Answer {
+function gossip({ server, words: [digest = '', map = '', ages] }: Context): Answer {
   const { groups, replication } = server;
   if (replication()?.isRecovered !== true) throw new Failure(whyLoading(server));
-  const heard = map === undefined ? undefined : checkMap(JSON.parse(map));
-  return new Verbatim(JSON.stringify(groups.gossip.answer(digest, heard)));
+  const heard = map === '' ? undefined : checkMap(JSON.parse(map), groups.map);
+  return new Verbatim(
+    JSON.stringify(groups.gossip.answer(digest, heard, ages === undefined ? ages : { ...JSON.parse(ages) })),
+  );
 }
 
 export const MAP_HANDLERS: Handlers<Parts> = {

@@ -1,10 +1,11 @@
 /** Opens a connection to another node's client port and logs in. */
 import { once } from 'node:events';
 import { connect, type OnReadOpts, type Socket } from 'node:net';
-import { ReplyError, ReplyParser } from '../../../acceptor/clients/in-process/reply-parser.js';
+import { type Reply, ReplyError, ReplyParser } from '../../../acceptor/clients/in-process/reply-parser.js';
 import { RequestWriter, type Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import { readNodeTls } from '../../../acceptor/tls/settings.js';
 import { HAS_ONREAD } from '../../../base/system/runtime.js';
+import { NODE_USER, prove, secretsOf } from '../../../config/cluster-secret.js';
 import type { Config } from '../../../config/index.js';
 import { bytesOfText } from '../../../config/text/byte-text.js';
 import type { HostPort } from '../../../rings/messages/client-address.js';
@@ -30,17 +31,47 @@ export class NoAnswer extends Error {
   }
 }
 
+export interface DialOptions {
+  /** Further arguments of GROUP LINK. */
+  readonly settings?: readonly Word[];
+  /** The bytes of a `data` event are valid only during the event. */
+  readonly lendsData?: boolean;
+  /** Ends the attempt, as if its time were up. */
+  readonly signal?: AbortSignal;
+}
+
+/** Resolves to the requests that log in. They leave together with the next one. */
+type Login = (socket: Socket) => Promise<Word[][]>;
+
 /**
- * Resolves once the other node has accepted the login. `cluster` is the id that it must have, or '' for any.
- * `settings` are further arguments of GROUP LINK. The caller listens for data and errors at once.
- * With `lendsData`, the bytes of a `data` event are valid only during the event.
+ * Resolves once the other node has accepted the login. `cluster` is the id that it must have, or '' for any. The caller
+ * listens for data and errors at once.
  */
 export async function dial(
   config: Config,
+  address: LinkAddress,
+  cluster: string,
+  options: DialOptions = {},
+): Promise<Socket> {
+  const { keys } = secretsOf(config);
+  const byPassword = (): Promise<Socket> => open(config, address, cluster, options, async () => passwordOf(config));
+  if (keys.length === 0) return byPassword();
+  const bySecret: Login = async (socket) => {
+    const challenge = String(await greet(socket, [['AUTH', NODE_USER, '']]));
+    return [['AUTH', NODE_USER, prove(keys, ['link', challenge])]];
+  };
+  // The other node may have an earlier release, or no secret yet.
+  return open(config, address, cluster, options, bySecret).catch((error: Error) =>
+    error.message.startsWith('WRONGPASS ') ? byPassword() : Promise.reject(error),
+  );
+}
+
+async function open(
+  config: Config,
   { host, port, guest }: LinkAddress,
   cluster: string,
-  settings: readonly Word[],
-  lendsData = false,
+  { settings = [], lendsData = false, signal }: DialOptions,
+  logIn: Login,
 ): Promise<Socket> {
   const target = {
     host,
@@ -48,12 +79,14 @@ export async function dial(
     ...(lendsData && HAS_ONREAD && { onread: lentReads((bytes) => socket.emit('data', bytes)) }),
   };
   const socket: Socket = config.tlsCluster ? await connectSecurely(config, target) : connect(target);
-  const timer = setTimeout(() => socket.destroy(new NoAnswer(!socket.connecting)), HANDSHAKE_MS);
+  const giveUp = (): void => void socket.destroy(new NoAnswer(!socket.connecting));
+  const timer = setTimeout(giveUp, HANDSHAKE_MS);
+  signal?.addEventListener('abort', giveUp);
   socket.on('error', () => {});
   try {
     await once(socket, config.tlsCluster ? 'secureConnect' : 'connect');
     socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
-    const [login, link] = [loginOf(config), ['GROUP', 'LINK', cluster, ...settings]];
+    const [login, link] = [await logIn(socket), ['GROUP', 'LINK', cluster, ...settings]];
     if (guest !== undefined) await greet(socket, [...login, ['GROUP', 'ENTER', guest]]);
     await greet(socket, guest === undefined ? [...login, link] : [link]);
     return socket;
@@ -62,6 +95,7 @@ export async function dial(
     throw error;
   } finally {
     clearTimeout(timer);
+    signal?.removeEventListener('abort', giveUp);
   }
 }
 
@@ -86,12 +120,13 @@ async function connectSecurely(config: Config, target: HostPort): Promise<Socket
   return tls.connect({ ...readNodeTls(config), ...target, checkServerIdentity: () => undefined });
 }
 
-function loginOf({ masteruser, masterauth, requirepass }: Config): Word[][] {
+function passwordOf({ masteruser, masterauth, requirepass }: Config): Word[][] {
   const password = masterauth || requirepass;
   return password === '' ? [] : [['AUTH', bytesOfText(masteruser || 'default'), bytesOfText(password)]];
 }
 
-function greet(socket: Socket, requests: readonly (readonly Word[])[]): Promise<void> {
+/** Resolves to the last reply. */
+function greet(socket: Socket, requests: readonly (readonly Word[])[]): Promise<Reply> {
   return new Promise((resolve, reject) => {
     let left = requests.length;
     const closed = (): void => reject(socket.errored ?? new Error('the connection was closed'));
@@ -102,7 +137,7 @@ function greet(socket: Socket, requests: readonly (readonly Word[])[]): Promise<
         if (reply instanceof ReplyError) reject(new Error(reply.message));
         if (--left !== 0) return;
         socket.off('data', feed).off('close', closed);
-        resolve();
+        resolve(reply);
       },
     });
     const feed = (bytes: Buffer): void => {

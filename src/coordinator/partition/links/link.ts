@@ -51,6 +51,10 @@ export class Link {
     return this.#socket.destroyed;
   }
 
+  get isWaiting(): boolean {
+    return this.#calls.length !== 0;
+  }
+
   /** Rejects with a ReplyError for an error reply. After any other error, the request may or may not have run. */
   call(words: readonly Word[], { timeoutMs = TIMEOUT_MS, wantsBytes = false }: CallOptions = {}): Promise<Reply> {
     if (this.isClosed) return Promise.reject(new Error('the connection was closed'));

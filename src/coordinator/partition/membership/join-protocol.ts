@@ -5,6 +5,7 @@ import { prove, provenKey, secretsOf } from '../../../config/cluster-secret.js';
 import type { Config } from '../../../config/index.js';
 import { type HostPort, hostPortOf } from '../../../rings/messages/client-address.js';
 import type { LinkAddress } from '../links/dial.js';
+import type { Dated, Group } from '../protocol/map.js';
 
 /** What RAFT STATUS answers on a node without a place. */
 export const NOT_JOINED = 'LOADING this node has not joined its cluster yet';
@@ -19,6 +20,8 @@ export interface JoinRequest {
   readonly databases: number;
   /** Its `cluster-storage`. Earlier releases know only `disk`. */
   readonly storage?: string;
+  /** Its `availability-zone`. Earlier releases leave this out. */
+  readonly zone?: string;
   /** The cluster that it has been in, or ''. */
   readonly cluster: string;
   /** Set if it has a `cluster-secret`. This only catches a mistake early: each peer connection checks for itself. */
@@ -39,14 +42,24 @@ export function sharesSecret(config: Config, { name, secret }: JoinRequest): boo
 }
 
 /** A group's description that lists a node. A later one without it proves that the node was removed. */
-export interface Seat {
+export interface Seat extends Dated {
   readonly group: string;
   readonly version: number;
+}
+
+export function seatOf({ id: group, version, generation }: Group): Seat {
+  return { group, version, ...(generation !== undefined && { generation }) };
 }
 
 interface Peer {
   readonly id: string;
   readonly address: string;
+}
+
+interface Founded {
+  readonly cluster: string;
+  /** See seniority.ts. Earlier releases leave this out. */
+  readonly foundedAt?: number;
 }
 
 export type JoinReply =
@@ -55,9 +68,9 @@ export type JoinReply =
   | { readonly type: 'wait' | 'refused'; readonly reason: string }
   | { readonly type: 'ask'; readonly address: LinkAddress }
   /** Start a new group, and meet the asked node. */
-  | { readonly type: 'begin'; readonly cluster: string }
+  | ({ readonly type: 'begin' } & Founded)
   /** The node is a member with these peers. If the cluster is not partitioned, `cluster` is '' and there is no seat. */
-  | { readonly type: 'member'; readonly cluster: string; readonly peers: readonly Peer[]; readonly seat?: Seat };
+  | ({ readonly type: 'member'; readonly peers: readonly Peer[]; readonly seat?: Seat } & Founded);
 
 export function parseJoinRequest(json: string): JoinRequest {
   const request: Partial<JoinRequest> | null = JSON.parse(json);

@@ -13,7 +13,7 @@ import { groupToJoin } from '../plan/seats.js';
 import { mayAbandon } from '../plan/steps.js';
 import { coordinatorOf, type GroupView, hasData, type View } from '../plan/view.js';
 import { type ClusterMap, findGroup, type Group, homeOf } from '../protocol/map.js';
-import { type JoinReply, type JoinRequest, sharesSecret } from './join-protocol.js';
+import { type JoinReply, type JoinRequest, seatOf, sharesSecret } from './join-protocol.js';
 import { currentView, isDescribed, type MembershipParts, type OwnGroup } from './own-group.js';
 
 /** The limit on a change of members. */
@@ -50,6 +50,9 @@ export class Admission {
     if (storage !== current.clusterStorage)
       return refuse(`node ${current.nodeId} has cluster-storage ${current.clusterStorage}`);
     if (databases !== current.databases) return refuse(`it has ${current.databases} databases`);
+    // An earlier release would begin a group without a generation, which counts as dropped.
+    if (request.storage === undefined && this.#own.map?.generation !== undefined)
+      return refuse('its cluster needs a later release');
     const own = this.#own.map?.cluster ?? cluster;
     if (cluster !== '' && cluster !== own) return wait('it is in another cluster than this node was');
     return sharesSecret(current, request) ? undefined : refuse(OTHER_SECRET);
@@ -58,7 +61,7 @@ export class Admission {
   /** A node that others can't log in to would get bins that nobody can reach. */
   async #whyUnreachable({ address }: JoinRequest): Promise<JoinReply | undefined> {
     try {
-      (await dial(this.#parts.config.current, address, '', [])).destroy();
+      (await dial(this.#parts.config.current, address, '')).destroy();
       return undefined;
     } catch (error) {
       const { message } = error as Error;
@@ -77,7 +80,7 @@ export class Admission {
     const view = currentView(this.#parts, own);
     const former = view.groups.find(({ id }) => id === homeOf(own.map as ClusterMap, request.name)?.id);
     if (former !== undefined) return this.#return(request, view, former);
-    const group = groupToJoin(view, request.name);
+    const group = groupToJoin(view, request.name, request.zone);
     if (group !== undefined) return this.#referral(group) ?? this.#admit(request, true);
     const coordinator = coordinatorOf(view);
     if (coordinator === undefined) return wait('no group has a leader');
@@ -92,7 +95,7 @@ export class Admission {
         action: 'give keys that are used together a hash tag, or drain a node',
       });
     }
-    return { type: 'begin', cluster };
+    return { type: 'begin', cluster, foundedAt: this.#own.seniority.foundedAt };
   }
 
   /** Undefined if this node leads the group. */
@@ -146,9 +149,15 @@ export class Admission {
 
   #seatIn(id: string): JoinReply {
     const map = this.#own.map as ClusterMap;
-    const { nodes, version } = findGroup(map, id) as Group;
-    const peers = nodes.map(({ name, peerAddress }) => ({ id: name, address: peerAddress }));
-    return { type: 'member', cluster: map.cluster, peers, seat: { group: id, version } };
+    const group = findGroup(map, id) as Group;
+    const peers = group.nodes.map(({ name, peerAddress }) => ({ id: name, address: peerAddress }));
+    return {
+      type: 'member',
+      cluster: map.cluster,
+      foundedAt: this.#own.seniority.foundedAt,
+      peers,
+      seat: seatOf(group),
+    };
   }
 
   async #joinUnspread(request: JoinRequest, { id: self, leader, peers }: ConsensusStatus): Promise<JoinReply> {

@@ -67,7 +67,7 @@ async function probe(
 ): Promise<Finding> {
   let link: Link | undefined;
   try {
-    link = new Link(await dial(config.current, links.addressOf(node), '', []));
+    link = new Link(await dial(config.current, links.addressOf(node), ''));
     const status = JSON.parse(String(await link.call(['RAFT', 'STATUS'], { timeoutMs: ANSWER_MS })));
     const hasLog = status.node === node.name && status.log.last > 0 && groupIdOf(status.clusterId || group) === group;
     return hasLog ? 'log' : 'empty';

@@ -1,6 +1,8 @@
 /** How nodes come and go, and bins follow them (docs/operate/scaling.md). partition/plan decides; this folder acts. */
 import { setTimeout as after } from 'node:timers/promises';
-import type { GroupId } from '../protocol/map.js';
+import { ZONES_LEVEL } from '../../../config/commands/levels.js';
+import { coordinatorOf, type View } from '../plan/view.js';
+import { type ClusterMap, type GroupId, nextGeneration } from '../protocol/map.js';
 import { Balancing } from './balancing.js';
 import type { JoinReply, JoinRequest } from './join-protocol.js';
 import { Admission } from './joins.js';
@@ -47,6 +49,18 @@ export class Membership {
     const view = currentView(this.#parts, this.#own);
     this.#upkeep.review(view);
     this.#balancing.review(view);
+    this.#dropRetired(view);
+  }
+
+  /** The new map reaches the log and the other nodes like any that was heard of. */
+  #dropRetired(view: View): void {
+    const own = this.#own;
+    const isCalm = view.groups.every(
+      ({ report }) => (report?.level ?? 0) >= ZONES_LEVEL && report?.isExporting === false,
+    );
+    if (!isCalm || coordinatorOf(view)?.id !== own.state?.id) return;
+    const next = nextGeneration(own.map as ClusterMap, own.standing.incarnation?.roster?.heir);
+    if (next !== undefined) own.hear(next);
   }
 
   async join(request: JoinRequest): Promise<JoinReply> {

@@ -2,13 +2,13 @@
 
 import { ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
-import { drainRefusal } from '../plan/drain.js';
+import { type DrainMode, drainRefusal } from '../plan/drain.js';
 import { coordinatorOf, isComplete, upGroups } from '../plan/view.js';
 import { binsOf, type ClusterMap, type GroupId, homeOf } from '../protocol/map.js';
 import { assertLost, assertOthersAgree } from './lost-group.js';
 import { currentView, type MembershipParts, type OwnGroup } from './own-group.js';
 
-export type DrainFlag = 'UNDO' | 'REPLACE' | undefined;
+export type DrainFlag = 'UNDO' | DrainMode;
 /** HERE: another node has chosen this group to take the lost one's bins. CHECK: another node asks if this one agrees. */
 export type ForgetFlag = 'HERE' | 'CHECK' | undefined;
 
@@ -19,7 +19,7 @@ export async function drain(parts: MembershipParts, own: OwnGroup, node: string,
   const group = homeOf(own.map as ClusterMap, node);
   if (group === undefined) throw new Error(`there is no node ${node}`);
   if (group.id !== own.state?.id) return passOn(own, group.id, ['DRAIN', node, ...(flag === undefined ? [] : [flag])]);
-  const refusal = isDraining ? drainRefusal(view, node, flag === 'REPLACE') : undefined;
+  const refusal = isDraining ? drainRefusal(view, node, flag) : undefined;
   if (refusal !== undefined) throw new Error(refusal);
   await own.propose({ type: 'drain', node, isDraining });
 }

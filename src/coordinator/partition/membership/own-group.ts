@@ -9,12 +9,15 @@ import type { Transits } from '../plan/transits.js';
 import { type View, viewOf } from '../plan/view.js';
 import type { GroupId } from '../protocol/map.js';
 import type { GroupReplica, ReplicaParts } from '../replica.js';
+import type { Incarnation } from '../roster/incarnation.js';
 
 export interface OwnGroup extends GroupReplica {
   readonly links: Links;
   readonly gossip: Gossip;
   readonly moves: Moves;
   readonly transits: Transits;
+  readonly seniority: { readonly foundedAt: number };
+  readonly standing: { readonly incarnation: Incarnation | undefined };
   readonly leads: boolean;
   move(to: GroupId, bins: readonly number[]): Promise<number>;
 }

@@ -1,10 +1,10 @@
 /** Carries out a leader's steps about its group's members (partition/plan/steps.ts). */
 import type { AdminAction } from '../../../rings/messages/consensus.js';
-import { nextStep, type Step } from '../plan/steps.js';
+import { mustSettle, nextStep, type Step } from '../plan/steps.js';
 import type { View } from '../plan/view.js';
 import { isDescribed, type MembershipParts, type OwnGroup } from './own-group.js';
 
-/** A step that takes a node away must be due for this long, so that the node has learned why, and the view is fresh. */
+/** See `mustSettle`. */
 const SETTLE_MS = 1200;
 
 export class Upkeep {
@@ -24,8 +24,8 @@ export class Upkeep {
     const now = this.#parts.elapsed();
     const text = JSON.stringify(step ?? null);
     if (text !== this.#due.step) this.#due = { step: text, since: now };
-    if (step === undefined || this.#isRunning) return;
-    if (step.type !== 'promote' && step.type !== 'invite' && now < this.#due.since + SETTLE_MS) return;
+    if (group === undefined || step === undefined || this.#isRunning) return;
+    if (mustSettle(view, group, step) && now < this.#due.since + SETTLE_MS) return;
     this.#isRunning = true;
     void this.#run(step)
       .then(

@@ -2,7 +2,7 @@
 import { humanBytes } from '../../../base/human-bytes.js';
 import { residentsOf } from '../protocol/map.js';
 import { FILL_LIMIT } from './choose.js';
-import { allowsGuests, hasRoom, hostsOf } from './hosts.js';
+import { allowsGuests, fitsZones, hasRoom, hostsOf } from './hosts.js';
 import {
   type GroupView,
   hasData,
@@ -15,6 +15,7 @@ import {
   upGroups,
   type View,
 } from './view.js';
+import { hasEnoughZones, layoutOf } from './zones.js';
 
 /** Keys are gathered only up to this part of `maxmemory`, because the nodes have the keys of a move twice. */
 const GATHER_FILL = 0.75;
@@ -50,20 +51,27 @@ export function gatheringOf(view: View): Evacuation | undefined {
     : undefined;
 }
 
-/** Returns why the node can't be drained now, if so. `isReplaced`: a new node will come, so others need no room. */
-export function drainRefusal(view: View, name: string, isReplaced = false): string | undefined {
+/** REPLACE: a new node will come, so others need no room. FORCE: a zone may be left with a majority. */
+export type DrainMode = 'REPLACE' | 'FORCE' | undefined;
+
+/** Returns why the node can't be drained now, if so. */
+export function drainRefusal(view: View, name: string, mode?: DrainMode): string | undefined {
   const position = view.groups.findIndex((group) => residentsOf(group).some((node) => node.name === name));
   if (position < 0) return `there is no node ${name}`;
   const leaderless = view.groups.find((group) => lists(group, name) && group.report === undefined);
   if (leaderless !== undefined) return `group ${leaderless.id} of node ${name} has no leader`;
-  if (isReplaced) return undefined;
+  if (mode === 'REPLACE') return undefined;
   const groups = view.groups.map((group) => ({
     ...group,
     nodes: group.nodes.map((node) => (node.name === name ? { ...node, isLeaving: true } : node)),
   }));
-  const after = { ...view, groups };
-  if (groups.flatMap(stayingResidents).filter(({ isWorking }) => isWorking).length < view.replicas)
+  const left = groups.flatMap(stayingResidents);
+  const after = { ...view, ...layoutOf(view.replicas, left), groups };
+  if (left.filter(({ isWorking }) => isWorking).length < view.replicas)
     return `too few nodes would be left: each key needs ${view.replicas === 1 ? 'a node' : `${view.replicas} nodes`} in working order. To wait for a new node that takes its place, add --replace`;
+  const hadZones = hasEnoughZones(view.replicas, view.groups.flatMap(stayingResidents));
+  if (mode !== 'FORCE' && hadZones && !hasEnoughZones(view.replicas, left))
+    return 'too few zones would be left: the loss of one would stop keys. Start a new node in its zone first, or add --force';
   const isShort = (group: GroupView): boolean => hasData(group) && staying(group).length < view.replicas;
   const home = groups[position] as GroupView;
   if (!groups.some(isShort) && !(isOrphan(home) && hasData(home))) return undefined;
@@ -82,7 +90,9 @@ function whyNoEvacuation(view: View): string | undefined {
 }
 
 function whyNoGuest(view: View, home: GroupView): string | undefined {
-  const isHelped = hostsOf(view).some((host) => !lists(home, host.name) && hasRoom(host, home));
+  const isHelped = hostsOf(view).some(
+    (host) => !lists(home, host.name) && hasRoom(host, home) && fitsZones(view, host, staying(home)),
+  );
   return isHelped || staying(home).length >= view.replicas
     ? undefined
     : `too little memory would be left: no other node has room for the ${humanBytes(home.bytes)} of group ${home.id}`;

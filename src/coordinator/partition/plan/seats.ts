@@ -4,7 +4,7 @@
  */
 import { isGuest } from '../../../rings/messages/guest-address.js';
 import type { GroupId } from '../protocol/map.js';
-import { freeHosts, type Host, hasRoom, hostsOf } from './hosts.js';
+import { fitsZones, freeHosts, type Host, hasRoom, hostsOf } from './hosts.js';
 import {
   type GroupView,
   hasData,
@@ -18,6 +18,7 @@ import {
   upGroups,
   type View,
 } from './view.js';
+import { hasZones, neighboursOf, type Zoned } from './zones.js';
 
 function lacking({ replicas }: View, group: GroupView): number {
   return replicas - staying(group).length;
@@ -29,15 +30,20 @@ export function isDownResident(node: NodeView): boolean {
 }
 
 /** The group that a new node joins as a resident. Undefined: it begins another. */
-export function groupToJoin(view: View, name: string): GroupView | undefined {
+export function groupToJoin(view: View, name: string, zone = ''): GroupView | undefined {
   const down = (group: GroupView): number => staying(group).filter(isDownResident).length;
   const vacancies = (group: GroupView): number => lacking(view, group) + down(group);
   const wantsResident = (group: GroupView): boolean =>
     (hasData(group) || down(group) !== 0) &&
     (stayingResidents(group).length === down(group) || !group.nodes.some(isGuest));
+  const neighbours = (group: GroupView): number =>
+    neighboursOf(
+      { zone },
+      staying(group).filter((node) => !isDownResident(node)),
+    );
   return upGroups(view)
     .filter((group) => view.replicas > 1 && vacancies(group) > 0 && wantsResident(group) && !lists(group, name))
-    .sort((a, b) => vacancies(b) - vacancies(a))[0];
+    .sort((a, b) => neighbours(a) - neighbours(b) || vacancies(b) - vacancies(a))[0];
 }
 
 /** Whether the group is to release residents, so that they get groups of their own. */
@@ -53,13 +59,18 @@ function wantingGroups(view: View): GroupView[] {
   const short = full.filter((one) => isShort(one) && (view.isAutomatic || one.nodes.some((node) => node.isLeaving)));
   const crowded = full.filter((one) => isCrowded(view, one) && isComplete(view, one) && !hasSurplus(view, one));
   const isNeeded = view.isAutomatic || view.groups.some((group) => isOrphan(group) && hasData(group));
-  // Until all residents are released, the number of groups is not final.
-  const isReady = !view.awaitsNode && view.groups.every((group) => stayingResidents(group).length <= 1);
+  // With zones, old nodes have seats left. New groups that have not heard of each other would all take the same.
+  const isUnheard = hasZones(view) && view.groups.some(({ bins, report }) => bins.length === 0 && report === undefined);
   return [
     ...short.sort((a, b) => lacking(view, b) - lacking(view, a)),
     ...crowded,
-    ...(isNeeded && isReady ? empty.filter(isShort) : []),
+    ...(isNeeded && isSpread(view) && !isUnheard ? empty.filter(isShort) : []),
   ];
+}
+
+/** Until all residents are released, the number of groups is not final. */
+function isSpread({ awaitsNode, groups }: View): boolean {
+  return !awaitsNode && groups.every((group) => stayingResidents(group).length <= 1);
 }
 
 function hasSurplus(view: View, group: GroupView): boolean {
@@ -75,17 +86,30 @@ function isChanging(view: View, group: GroupView): boolean {
 interface Seating {
   /** The next guest of each group that is to get one. */
   readonly invitations: Map<GroupId, Host>;
-  /** Whether a guest is better replaced: its node has too many seats, or another group can only be completed there. */
-  readonly isMisplaced: (guest: NodeView) => boolean;
+  /**
+   * Above 0 if a guest is better replaced: by the seats that its node has too many, or because another group can only be
+   * completed there.
+   */
+  readonly misplacement: (guest: NodeView) => number;
 }
 
+/** A status asks for the next step of every group. */
+const seatings = new WeakMap<View, Seating>();
+
 export function seatingOf(view: View): Seating {
+  const seating = seatings.get(view) ?? planSeating(view);
+  seatings.set(view, seating);
+  return seating;
+}
+
+function planSeating(view: View): Seating {
   const hosts = hostsOf(view);
-  const crammed = hosts.filter(({ seats }) => view.isAutomatic && seats > view.replicas);
+  const byName = new Map(hosts.map((host) => [host.name, host]));
+  const crammed = new Set(hosts.filter(({ seats }) => view.isAutomatic && seats > view.seats));
   const invitations = new Map<GroupId, Host>();
   let blocked: GroupView | undefined;
   for (const group of wantingGroups(view)) {
-    const chosen = freeHosts(view, hosts, group).slice(0, Math.max(1, lacking(view, group)));
+    const chosen = chooseGuests(view, hosts, group);
     if (chosen[0] === undefined && lacking(view, group) > 0) blocked ??= group;
     if (chosen[0] === undefined) continue;
     invitations.set(group.id, chosen[0]);
@@ -93,32 +117,68 @@ export function seatingOf(view: View): Seating {
     if (!hasData(group)) break;
     for (const host of chosen) Object.assign(host, { seats: host.seats + 1, bytes: host.bytes + group.bytes });
   }
-  const isMisplaced = (guest: NodeView): boolean => {
-    const host = hosts.find(({ name }) => name === guest.name);
-    if (host === undefined || !isGuest(guest)) return false;
-    if (crammed.length !== 0) return crammed.includes(host);
-    return blocked !== undefined && !lists(blocked, host.name) && host.seats === view.replicas;
+  const misplacement = (guest: NodeView): number => {
+    const host = byName.get(guest.name);
+    if (host === undefined || !isGuest(guest)) return 0;
+    if (crammed.size !== 0) return crammed.has(host) ? host.seats - view.seats : 0;
+    if (blocked === undefined || lists(blocked, host.name) || !fitsZones(view, host, staying(blocked))) return 0;
+    return Number(host.seats === view.seats);
   };
-  const isBusy = invitations.size !== 0 || upGroups(view).some((group) => isChanging(view, group));
-  const exchange = isBusy ? undefined : exchangeOf(view, hosts, isMisplaced, blocked);
-  return { invitations: exchange === undefined ? invitations : new Map([exchange]), isMisplaced };
+  const relieving = (guest: NodeView, { bytes }: GroupView): number => {
+    const host = byName.get(guest.name) as Host;
+    if (misplacement(guest) === 0) return 0;
+    if (blocked !== undefined && !hasRoom({ ...host, bytes: host.bytes - bytes }, blocked)) return 0;
+    // Zones may leave only full nodes to choose from.
+    return hasZones(view) ? Math.max(view.seats, host.seats - 1) : view.seats;
+  };
+  if (invitations.size !== 0 || upGroups(view).some((group) => isChanging(view, group)))
+    return { invitations, misplacement };
+  const mayRepair = view.isAutomatic && isSpread(view);
+  const repairing = (guest: NodeView, group: GroupView): number =>
+    mayRepair && sharesZone(view, group, guest) ? Number.POSITIVE_INFINITY : 0;
+  const exchange = exchangeOf(view, hosts, repairing) ?? exchangeOf(view, hosts, relieving);
+  return { invitations: new Map(exchange && [exchange]), misplacement };
 }
 
-/** A group that takes a further guest, and then drops a misplaced one. The smallest is the cheapest to copy. */
+/** As many as the group lacks, or one for a resident that it is to release. */
+function chooseGuests(view: View, hosts: readonly Host[], group: GroupView): Host[] {
+  const members: Zoned[] = staying(group);
+  const chosen: Host[] = [];
+  // Only the residents can leave such a group, so it may have to double up a zone until they have.
+  const rules = lacking(view, group) > 0 ? view : { ...view, perZone: Number.MAX_SAFE_INTEGER };
+  // Zones come before equal seats. Later exchanges even those out.
+  const most = hasZones(view) ? Number.POSITIVE_INFINITY : view.seats;
+  while (chosen.length < Math.max(1, lacking(view, group))) {
+    const others = hosts.filter((host) => !chosen.includes(host));
+    const [host] = freeHosts(rules, others, group, [...members, ...chosen], most);
+    if (host === undefined) break;
+    chosen.push(host);
+  }
+  return chosen;
+}
+
+/** Whether the group has more members in the zone of one than it may. */
+export function sharesZone(view: View, group: GroupView, node: NodeView): boolean {
+  return hasZones(view) && neighboursOf(node, staying(group)) > view.perZone;
+}
+
+/**
+ * A group that takes a further guest, and then drops another. The smallest is the cheapest to copy. `seatsFor` gives the
+ * most seats that the successor of a guest may then have, or 0 if the guest is to stay.
+ */
 function exchangeOf(
   view: View,
   hosts: readonly Host[],
-  isMisplaced: Seating['isMisplaced'],
-  blocked: GroupView | undefined,
+  seatsFor: (guest: NodeView, group: GroupView) => number,
 ): [GroupId, Host] | undefined {
   for (const group of upGroups(view).sort((a, b) => a.bytes - b.bytes)) {
-    if (isOrphan(group) || !isComplete(view, group)) continue;
-    const helps = (guest: NodeView): boolean => {
-      const host = hosts.find(({ name }) => name === guest.name) as Host;
-      return blocked === undefined || hasRoom({ ...host, bytes: host.bytes - group.bytes }, blocked);
-    };
-    const [host] = freeHosts(view, hosts, group);
-    if (host !== undefined && staying(group).filter(isMisplaced).some(helps)) return [group.id, host];
+    const members = staying(group);
+    for (const guest of members.filter((node) => isGuest(node) && seatsFor(node, group) !== 0)) {
+      if (isOrphan(group) || !isComplete(view, group)) break;
+      const others = members.filter((node) => node !== guest);
+      const [host] = freeHosts(view, hosts, group, others, seatsFor(guest, group));
+      if (host !== undefined) return [group.id, host];
+    }
   }
   return undefined;
 }

@@ -1,6 +1,6 @@
 /** What a group's leader does next about its members. Each leader decides for its own group, from the same view. */
 import { guestAddress, isGuest } from '../../../rings/messages/guest-address.js';
-import { groupToJoin, isCrowded, isDownResident, seatingOf } from './seats.js';
+import { groupToJoin, isCrowded, isDownResident, seatingOf, sharesZone } from './seats.js';
 import {
   type GroupView,
   hasData,
@@ -14,6 +14,7 @@ import {
   type View,
   workingVoters,
 } from './view.js';
+import { hasZones } from './zones.js';
 
 /** A node that lags by more entries is still catching up. */
 const CAUGHT_UP_LAG = 1000;
@@ -34,6 +35,14 @@ export function nextStep(view: View, own: GroupView): Step | undefined {
   );
   if (useless !== undefined) return { type: 'remove', node: useless.name };
   return promotion(view, own) ?? departure(view, own) ?? surplus(view, own) ?? invitation(view, own);
+}
+
+/**
+ * Whether a step must be due for a while first. A node that is taken away must have learned why, and the view must be
+ * fresh. With zones, that also goes for the guests of a new group: others may have begun at the same time.
+ */
+export function mustSettle(view: View, own: GroupView, { type }: Step): boolean {
+  return type === 'invite' ? hasZones(view) && !hasData(own) && own.nodes.length === 1 : type !== 'promote';
 }
 
 /** Whether the node of a new group is to join anew, in the place of one that was not yet known to be down. */
@@ -95,9 +104,13 @@ function surplus(view: View, group: GroupView): Step | undefined {
   const mayGo = (node: NodeView): boolean =>
     node.isWorking && node.lag < CAUGHT_UP_LAG && (hasEnough(node) || (!hasData(group) && isCrowded(view, group)));
   const hasSeveral = isAutomatic && stayingResidents(group).length > 1;
-  const resident = followers.findLast((node) => hasSeveral && !isGuest(node) && mayGo(node));
+  const residents = followers.filter((node) => hasSeveral && !isGuest(node) && mayGo(node));
+  const resident = residents.findLast((node) => sharesZone(view, group, node)) ?? residents.at(-1);
   const guests = followers.filter((node) => isGuest(node) && node.isVoter && hasEnough(node));
-  const guest = guests.find(({ isWorking }) => !isWorking) ?? guests.find(seatingOf(view).isMisplaced) ?? guests[0];
+  const sharing = guests.filter((node) => sharesZone(view, group, node));
+  const misplacement = (node: NodeView): number => seatingOf(view).misplacement(node);
+  const [spare] = (sharing.length === 0 ? guests : sharing).toSorted((a, b) => misplacement(b) - misplacement(a));
+  const guest = guests.find(({ isWorking }) => !isWorking) ?? spare;
   const extra = isCrowded(view, group) ? resident : (guest ?? resident);
   return extra && { type: 'remove', node: extra.name };
 }

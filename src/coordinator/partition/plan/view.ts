@@ -1,8 +1,10 @@
 /** The map and the leaders' reports in one picture, from which all plans are made. It may be out of date. */
+import { ZONES_LEVEL } from '../../../config/commands/levels.js';
 import { hostAddressOf, isGuest } from '../../../rings/messages/guest-address.js';
 import {
-  binsOf,
+  binsByOwner,
   type ClusterMap,
+  type Group,
   type GroupId,
   type GroupNode,
   homeOf,
@@ -12,11 +14,12 @@ import {
   residentsOf,
 } from '../protocol/map.js';
 import type { GroupReport } from '../protocol/report.js';
+import { hasEnoughZones, type Layout, layoutOf, type Zoned } from './zones.js';
 
 /** A learner that is silent for this long has died while it joined, and loses its seat. */
 const SILENT_LEARNER_MS = 30_000;
 
-export interface NodeView extends GroupNode {
+export interface NodeView extends GroupNode, Zoned {
   readonly isConnected: boolean;
   /** Its group's leader has no connection to it. While the group is down, a node is neither this nor connected. */
   readonly isSilent: boolean;
@@ -42,7 +45,7 @@ export interface GroupView {
   readonly report: GroupReport | undefined;
 }
 
-export interface View {
+export interface View extends Layout {
   readonly replicas: number;
   /** `cluster-balance`. Without it, only nodes that leave make anything change. */
   readonly isAutomatic: boolean;
@@ -59,24 +62,69 @@ export interface Policy extends Pick<View, 'isAutomatic' | 'awaitsNode'> {
 
 /** `reportOf` returns undefined for a group that is down. */
 export function viewOf(map: ClusterMap, reportOf: (group: GroupId) => GroupReport | undefined, policy: Policy): View {
-  const limitMs = policy.replaceAfterMs || Number.POSITIVE_INFINITY;
-  const groups = liveGroups(map).map((group): GroupView => {
+  const { replicas } = map;
+  const reports = liveGroups(map).map((group) => ({ group, report: reportOf(group.id) }));
+  // All leaders must make the same plan.
+  const knowsZones = reports.every(({ report }) => report === undefined || (report.level ?? 0) >= ZONES_LEVEL);
+  const nodesIf = (isAwaited: (zone: string) => boolean): NodeView[][] =>
+    reports.map(({ group, report }) =>
+      group.nodes.map((node) => {
+        const zone = knowsZones ? zoneOf(map, node) : '';
+        const limitMs = (isAwaited(zone) ? 0 : policy.replaceAfterMs) || Number.POSITIVE_INFINITY;
+        return nodeViewOf(map, group, report, node, zone, limitMs);
+      }),
+    );
+  let members = nodesIf(() => false);
+  const awaited = zonesThatAreOut(replicas, residentsOf({ nodes: members.flat() }));
+  if (awaited.size !== 0) members = nodesIf((zone) => awaited.has(zone));
+  const layout = layoutOf(replicas, residentsOf({ nodes: members.flat().filter(({ isLeaving }) => !isLeaving) }));
+  const bins = binsByOwner(map);
+  const groups = reports.map(({ group, report }, i): GroupView => {
     const { id, leader } = group;
-    const report = reportOf(id);
-    const nodes = group.nodes.map((node): NodeView => {
-      const { silentMs = 0, lag = 0, isStalled = false } = report?.nodes.find(({ name }) => name === node.name) ?? {};
-      const isLost = silentMs > (node.isVoter ? limitMs : Math.min(limitMs, SILENT_LEARNER_MS));
-      const isConnected = report !== undefined && silentMs === 0;
-      const isSilent = silentMs !== 0;
-      const isStranded = isSilent && hasMoved(map, node);
-      const isLeaving = isLost || isStranded || isDraining(map, group, node);
-      return { ...node, isConnected, isSilent, isWorking: isConnected && !isStalled, isLeaving, isStranded, lag };
-    });
     const bytes = (report?.bins ?? []).reduce((sum, load) => sum + load.bytes, 0);
-    const maxBytes = memoryShareOf(map, group, report?.maxBytes ?? 0);
-    return { id, leader, nodes, bins: binsOf(map, id), bytes, maxBytes, report };
+    const maxBytes = memoryShareOf(layout.seats, group, report?.maxBytes ?? 0);
+    return { id, leader, nodes: members[i] as NodeView[], bins: bins.get(id) ?? [], bytes, maxBytes, report };
   });
-  return { replicas: map.replicas, isAutomatic: policy.isAutomatic, awaitsNode: policy.awaitsNode, groups };
+  return { ...layout, replicas, isAutomatic: policy.isAutomatic, awaitsNode: policy.awaitsNode, groups };
+}
+
+/** `limitMs` is how long a voter may be silent. */
+function nodeViewOf(
+  map: ClusterMap,
+  group: Group,
+  report: GroupReport | undefined,
+  node: GroupNode,
+  zone: string,
+  limitMs: number,
+): NodeView {
+  const { silentMs = 0, lag = 0, isStalled = false } = report?.nodes.find(({ name }) => name === node.name) ?? {};
+  const isLost = silentMs > (node.isVoter ? limitMs : Math.min(limitMs, SILENT_LEARNER_MS));
+  const isConnected = report !== undefined && silentMs === 0;
+  const isSilent = silentMs !== 0;
+  const isStranded = isSilent && hasMoved(map, node);
+  const isLeaving = isLost || isStranded || isDraining(map, group, node);
+  const { name, peerAddress, address, isVoter } = node;
+  const isWorking = isConnected && !isStalled;
+  return { name, peerAddress, address, isVoter, zone, isConnected, isSilent, isWorking, isLeaving, isStranded, lag };
+}
+
+/** A new guest has no address until its leader has met it. */
+export function zoneOf(map: ClusterMap, node: GroupNode): string {
+  const resident = isGuest(node) ? homeOf(map, node.name)?.nodes.find(({ name }) => name === node.name) : undefined;
+  return (resident ?? node).address.zone ?? '';
+}
+
+/**
+ * The silent zones without which groups can't be spread. Their nodes are not given up: a third copy would double up a
+ * zone, and need half as much memory again.
+ */
+function zonesThatAreOut(replicas: number, residents: readonly NodeView[]): Set<string> {
+  const running = residents.filter(({ isSilent }) => !isSilent);
+  if (running.length === residents.length || hasEnoughZones(replicas, running) || !hasEnoughZones(replicas, residents))
+    return new Set();
+  const zones = new Set(residents.map(({ zone }) => zone));
+  for (const { zone } of [...running, { zone: '' }]) zones.delete(zone);
+  return zones;
 }
 
 function hasMoved(map: ClusterMap, node: GroupNode): boolean {

@@ -15,6 +15,7 @@ import {
   type GroupNode,
   mergeMaps,
   newGroup,
+  partOf,
   withGroup,
 } from './map.js';
 import type { GroupState, MoveId, MovePhase } from './state.js';
@@ -59,8 +60,7 @@ export function applyChange(state: GroupState | undefined, change: Change): Grou
   if (change.type === 'found' || change.type === 'enter') {
     if (state !== undefined) return 'this group is already part of a partitioned cluster';
     const { id } = change;
-    const map =
-      change.type === 'found' ? firstMap(change.cluster, change.replicas, id) : withGroup(change.map, newGroup(id));
+    const map = change.type === 'found' ? firstMap(change.cluster, change.replicas, id) : withNewGroup(change.map, id);
     return { id, map, exports: 0, imports: 0, decided: {} };
   }
   if (state === undefined) return 'this cluster is not partitioned';
@@ -101,9 +101,23 @@ export function ownGroup({ map, id }: GroupState): Group {
   return findGroup(map, id) as Group;
 }
 
+function withNewGroup(map: ClusterMap, id: GroupId): ClusterMap {
+  const { generation } = map;
+  return withGroup(map, { ...newGroup(id), ...(generation !== undefined && { generation }) });
+}
+
+/** The group's map once it has learned of `heard`. No group is dropped during a move: only its target may end that. */
+export function mapAfter({ id, map, outgoing }: GroupState, heard: ClusterMap): ClusterMap {
+  if (outgoing === undefined) return mergeMaps(map, heard, id);
+  return mergeMaps(
+    map,
+    partOf(heard, () => true),
+  );
+}
+
 /** Also ends a move whose outcome the map shows. */
 function learn(state: GroupState, heard: ClusterMap): GroupState {
-  const map = mergeMaps(state.map, heard);
+  const map = mapAfter(state, heard);
   const { outgoing } = state;
   const isOver =
     outgoing !== undefined &&

@@ -11,6 +11,7 @@ import { isGuest } from '../../../rings/messages/guest-address.js';
 export const DEFAULT_REPLICAS = 3;
 
 const ID_DIGITS = 8;
+const GROUPS_PER_GENERATION = 16;
 
 export type GroupId = string;
 
@@ -24,8 +25,17 @@ export interface GroupNode {
   readonly isVoter: boolean;
 }
 
+/**
+ * A retired group is listed so that a node with an old map learns of its end. Later it is dropped, and its *generation*
+ * says the same: a group has ended if a map that is two generations younger lacks it. A generation lasts for so many new
+ * groups that every live one is known long before that. Undefined is 0.
+ */
+export interface Dated {
+  readonly generation?: number | undefined;
+}
+
 /** A group as it describes itself. */
-export interface Group {
+export interface Group extends Dated {
   readonly id: GroupId;
   /** Rises with every change to this description. */
   readonly version: number;
@@ -44,7 +54,7 @@ export interface Claim {
   readonly epoch: number;
 }
 
-export interface ClusterMap {
+export interface ClusterMap extends Dated {
   /** The id of the whole cluster: that of its first group's log. */
   readonly cluster: string;
   /** The number of nodes in a complete group. */
@@ -82,8 +92,27 @@ export function firstMap(cluster: string, replicas: number, owner: GroupId): Clu
   return { cluster, replicas, claims, groups: [newGroup(owner)] };
 }
 
-export function findGroup({ groups }: ClusterMap, id: GroupId): Group | undefined {
-  return groups.find((group) => group.id === id);
+interface Index {
+  readonly groups: Map<GroupId, Group>;
+  /** By the names of their residents. */
+  readonly homes: Map<string, Group>;
+}
+
+/** Without these, each plan would take quadratic time. */
+const indexes = new WeakMap<readonly Group[], Index>();
+
+function indexOf(map: ClusterMap): Index {
+  let index = indexes.get(map.groups);
+  if (index === undefined) {
+    const homes = liveGroups(map).flatMap((group) => residentsOf(group).map(({ name }) => [name, group] as const));
+    index = { groups: new Map(map.groups.map((group) => [group.id, group])), homes: new Map(homes.reverse()) };
+    indexes.set(map.groups, index);
+  }
+  return index;
+}
+
+export function findGroup(map: ClusterMap, id: GroupId): Group | undefined {
+  return indexOf(map).groups.get(id);
 }
 
 export function liveGroups({ groups }: ClusterMap): Group[] {
@@ -96,7 +125,7 @@ export function residentsOf<Node extends GroupNode>({ nodes }: { readonly nodes:
 
 /** The live group in which a node is a resident. */
 export function homeOf(map: ClusterMap, name: string): Group | undefined {
-  return liveGroups(map).find((group) => residentsOf(group).some((node) => node.name === name));
+  return indexOf(map).homes.get(name);
 }
 
 /** Whether a member is to leave its group. A guest goes with its node, and so does one whose node has no home. */
@@ -105,15 +134,22 @@ export function isDraining(map: ClusterMap, group: Group, node: GroupNode): bool
   return home?.draining.includes(node.name) ?? true;
 }
 
-/** A group's fair part of its nodes' `maxmemory`. A node with guests is in `replicas` groups. */
-export function memoryShareOf({ replicas }: ClusterMap, { nodes }: Group, maxmemory: number): number {
-  return nodes.some(isGuest) ? Math.floor(maxmemory / replicas) : maxmemory;
+/** A group's fair part of its nodes' `maxmemory`. A node with guests is in `seats` groups. */
+export function memoryShareOf(seats: number, { nodes }: Group, maxmemory: number): number {
+  return nodes.some(isGuest) ? Math.floor(maxmemory / seats) : maxmemory;
 }
 
 export function binsOf({ claims }: ClusterMap, id: GroupId): number[] {
   const bins: number[] = [];
   for (let bin = 0; bin < claims.length; bin++) if ((claims[bin] as Claim).owner === id) bins.push(bin);
   return bins;
+}
+
+/** `binsOf` for all owners, in one pass. */
+export function binsByOwner({ claims }: ClusterMap): Map<GroupId, number[]> {
+  const all = new Map<GroupId, number[]>();
+  for (const [bin, { owner }] of claims.entries()) all.get(owner)?.push(bin) ?? all.set(owner, [bin]);
+  return all;
 }
 
 /** The group that has all bins, if one has. */
@@ -136,23 +172,70 @@ export function slotRanges(bins: readonly number[]): [first: number, last: numbe
 /** Adds a group, or replaces its description. */
 export function withGroup(map: ClusterMap, group: Group): ClusterMap {
   const groups = [...map.groups.filter(({ id }) => id !== group.id), group];
-  return { ...map, groups: groups.sort((a, b) => (a.id < b.id ? -1 : 1)) };
+  return { ...map, groups: groups.sort(byId) };
 }
 
-/** The newest parts of two maps of one cluster. Returns `known` itself if `heard` adds nothing. */
-export function mergeMaps(known: ClusterMap, heard: ClusterMap): ClusterMap {
+/**
+ * The newest parts of two maps of one cluster. Returns `known` itself if `heard` adds nothing. A group that one of them has
+ * dropped is left out, but `own` stays as a retired one.
+ */
+export function mergeMaps(known: ClusterMap, heard: ClusterMap, own?: GroupId): ClusterMap {
   const claims = known.claims.map((claim, bin) => {
     const other = heard.claims[bin] as Claim;
     return other.epoch > claim.epoch || (other.epoch === claim.epoch && other.owner > claim.owner) ? other : claim;
   });
-  let merged = claims.some((claim, bin) => claim !== known.claims[bin]) ? { ...known, claims } : known;
-  for (const group of heard.groups) {
-    if (supersedes(group, findGroup(known, group.id))) merged = withGroup(merged, group);
-  }
-  return merged;
+  const isDropped = (group: Group, by: ClusterMap): boolean =>
+    isOldFor(by, group) && findGroup(by, group.id) === undefined && claims.every(({ owner }) => owner !== group.id);
+  const groups = known.groups.flatMap((group) => {
+    if (isDropped(group, heard)) return group.id !== own ? [] : group.isRetired ? group : { ...group, isRetired: true };
+    const other = findGroup(heard, group.id);
+    return other !== undefined && supersedes(other, group) ? other : group;
+  });
+  groups.push(...heard.groups.filter((group) => findGroup(known, group.id) === undefined && !isDropped(group, known)));
+  const isNewer = (heard.generation ?? 0) > (known.generation ?? 0);
+  if (!isNewer && isSame(claims, known.claims) && isSame(groups, known.groups)) return known;
+  return { ...known, claims, groups: groups.sort(byId), ...(isNewer && { generation: heard.generation }) };
+}
+
+function isSame<Item>(one: readonly Item[], other: readonly Item[]): boolean {
+  return one.length === other.length && one.every((item, i) => item === other[i]);
+}
+
+function byId(a: Group, b: Group): number {
+  return a.id < b.id ? -1 : 1;
+}
+
+/** A map with only some groups. It has no generation, so a merge takes none of the others for dropped. */
+export function partOf(
+  { cluster, replicas, claims, groups }: ClusterMap,
+  wanted: (group: Group) => boolean,
+): ClusterMap {
+  return { cluster, replicas, claims, groups: groups.filter(wanted) };
+}
+
+/** As much of `map` as it takes to bring `known` up to it. */
+export function newsOf(map: ClusterMap, known: ClusterMap): ClusterMap {
+  if (map.generation !== known.generation || known.groups.some(({ id }) => findGroup(map, id) === undefined))
+    return map;
+  return partOf(map, (group) => supersedes(group, findGroup(known, group.id)));
 }
 
 function supersedes(heard: Group, known: Group | undefined): boolean {
   if (known === undefined) return true;
   return heard.isRetired === known.isRetired ? heard.version > known.version : heard.isRetired;
+}
+
+/** Whether a map would list the group unless that has ended. */
+export function isOldFor({ generation = 0 }: Dated, group: Dated): boolean {
+  return (group.generation ?? 0) + 2 <= generation;
+}
+
+/** The map of the next generation, if that is due. All groups must be up, and none may be moving bins. */
+export function nextGeneration(map: ClusterMap, kept: GroupId | undefined): ClusterMap | undefined {
+  const { generation = 0, groups, claims } = map;
+  const young = groups.filter((group) => (group.generation ?? 0) === generation);
+  if (young.length < GROUPS_PER_GENERATION || !groups.some(({ isRetired }) => isRetired)) return undefined;
+  const next = { ...map, generation: generation + 1 };
+  const isNeeded = (id: GroupId): boolean => id === kept || claims.some(({ owner }) => owner === id);
+  return { ...next, groups: groups.filter((one) => !one.isRetired || !isOldFor(next, one) || isNeeded(one.id)) };
 }

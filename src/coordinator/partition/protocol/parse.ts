@@ -20,16 +20,22 @@ export const shape =
     value !== null &&
     Object.entries(fields).every(([name, check]) => check((value as Record<string, unknown>)[name]));
 
+export const optional =
+  (check: Check): Check =>
+  (value) =>
+    value === undefined || check(value);
+
 const isNode = shape({
   name: isText,
   peerAddress: isText,
-  address: shape({ host: isText, port: isCount, tlsPort: isCount, hostname: isText }),
+  address: shape({ host: isText, port: isCount, tlsPort: isCount, hostname: isText, zone: optional(isText) }),
   isVoter: isFlag,
 });
 
 const isMap = shape({
   cluster: isText,
   replicas: isCount,
+  generation: optional(isCount),
   claims: listOf(shape({ owner: isGroupId, epoch: isCount })),
   groups: listOf(
     shape({
@@ -39,14 +45,16 @@ const isMap = shape({
       leader: isText,
       draining: listOf(isText),
       isRetired: isFlag,
+      generation: optional(isCount),
     }),
   ),
 });
 
-export function checkMap(value: unknown): ClusterMap {
+/** With `known`, it may be a part of a map, which leaves out owners that the receiver knows. */
+export function checkMap(value: unknown, known?: ClusterMap): ClusterMap {
   if (isMap(value)) {
     const map = value as ClusterMap;
-    const ids = new Set(map.groups.map(({ id }) => id));
+    const ids = new Set([...map.groups, ...(known?.groups ?? [])].map(({ id }) => id));
     if (map.claims.length === BINS && map.claims.every(({ owner }) => ids.has(owner))) return map;
   }
   throw new Error('this is no map of a cluster');

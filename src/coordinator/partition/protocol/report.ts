@@ -49,6 +49,8 @@ export interface GroupReport {
   readonly maxBytes: number;
   /** Whether its feature level allows guests. Earlier releases leave this out. */
   readonly knowsGuests?: boolean;
+  /** Its feature level. Earlier releases leave this out. */
+  readonly level?: number;
   /** The log's commit index. Earlier releases leave this out. */
   readonly commit?: number;
   /** The bins that the group owns; none until the leader has measured them. */

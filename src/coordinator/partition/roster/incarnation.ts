@@ -16,6 +16,7 @@ export class Incarnation {
   readonly id: string;
   readonly #leaseMs: number;
   readonly #now: () => number;
+  readonly #leaseClock: () => number;
   readonly #since: number;
   /** Undefined until one lists it. */
   roster: Roster | undefined;
@@ -29,11 +30,12 @@ export class Incarnation {
   /** When it last learned that a member or a group was dropped. */
   #droppedAt = 0;
 
-  /** `now` is a monotonic clock in milliseconds. */
-  constructor(id: string, leaseMs: number, now: () => number) {
+  /** `now` is a monotonic clock in milliseconds. `leaseClock` may jump ahead, so it times only this node's own lease. */
+  constructor(id: string, leaseMs: number, now: () => number, leaseClock: () => number) {
     this.id = id;
     this.#leaseMs = leaseMs;
     this.#now = now;
+    this.#leaseClock = leaseClock;
     this.#since = now();
   }
 
@@ -42,7 +44,7 @@ export class Incarnation {
   }
 
   get hasLease(): boolean {
-    return this.#now() < this.#leaseUntil;
+    return this.#leaseClock() < this.#leaseUntil;
   }
 
   mayServe(group: GroupId | undefined): boolean {
@@ -93,7 +95,7 @@ export class Incarnation {
     return this.isPeer(request) && this.accepted === undefined;
   }
 
-  /** `askedAt` is when the request was sent. */
+  /** `askedAt` is when the request was sent, by the lease clock. */
   noteGrant(reply: Report, askedAt: number): void {
     if (!this.isPeer(reply)) return;
     this.#granted.set(reply.self.id, Math.max(askedAt, this.#granted.get(reply.self.id) ?? askedAt));

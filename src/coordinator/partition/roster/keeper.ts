@@ -39,6 +39,8 @@ export interface KeeperPorts {
   /** 0: never. */
   readonly replaceAfterMs: () => number;
   readonly now: () => number;
+  /** See base/system/suspends.ts. */
+  readonly leaseClock: () => number;
   readonly randomId: () => string;
   readonly describe: () => Pick<Member, 'name' | 'address'> & Pick<Report, 'options' | 'replicas'>;
   /** What the servers of this incarnation hold. */
@@ -73,8 +75,8 @@ export class Keeper {
   }
 
   #newIncarnation(): Incarnation {
-    const { randomId, roundMs, now } = this.#ports;
-    return new Incarnation(randomId(), LEASE_ROUNDS * roundMs, now);
+    const { randomId, roundMs, now, leaseClock } = this.#ports;
+    return new Incarnation(randomId(), LEASE_ROUNDS * roundMs, now, leaseClock);
   }
 
   get #others(): Member[] {
@@ -190,7 +192,7 @@ export class Keeper {
 
   #askAll(addresses: readonly HostPort[]): void {
     const own = this.#report();
-    if (this.incarnation.grants(own)) this.incarnation.noteGrant(own, this.#ports.now());
+    if (this.incarnation.grants(own)) this.incarnation.noteGrant(own, this.#ports.leaseClock());
     for (const address of addresses) {
       const text = hostPortText(address);
       if (this.#asking.has(text)) continue;
@@ -203,7 +205,7 @@ export class Keeper {
     const { contacts, incarnation } = this;
     const expected = this.#others.filter((member) => hostPortText(member.address) === hostPortText(address));
     const request = { ...this.#report(contacts.reports.find(({ self }) => self.id === expected[0]?.id)), proposal };
-    const askedAt = this.#ports.now();
+    const askedAt = this.#ports.leaseClock();
     const reply = await this.#ports.call(address, request);
     if ('kind' in reply) {
       contacts.noteFailure(address, reply);

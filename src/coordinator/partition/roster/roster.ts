@@ -6,7 +6,7 @@
 import { majorityOf } from '../../../base/majority.js';
 import type { HostPort } from '../../../rings/messages/client-address.js';
 import type { GroupId } from '../protocol/map.js';
-import { type Check, isCount, isFlag, isGroupId, isText, listOf, shape } from '../protocol/parse.js';
+import { isCount, isFlag, isGroupId, isText, listOf, optional, shape } from '../protocol/parse.js';
 
 export interface Member {
   /** Random, and new for each incarnation. */
@@ -90,11 +90,6 @@ export function quorumOf({ size }: Roster): number {
 export function hasMember({ members }: Roster, id: string): boolean {
   return members.some((member) => member.id === id);
 }
-
-const optional =
-  (check: Check): Check =>
-  (value) =>
-    value === undefined || check(value);
 
 const isMember = shape({ id: isText, name: isText, address: shape({ host: isText, port: isCount }) });
 const isRoster = shape({

@@ -8,6 +8,7 @@
 import type { Socket } from 'node:net';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import { Fifo } from '../../../base/fifo.js';
+import type { Wait } from '../links/silence.js';
 import type { Forwarded } from './forwarded.js';
 import { type ReplyEnds, replyEnds } from './reply-ends.js';
 
@@ -201,9 +202,9 @@ export class Relay {
     return now - this.#activeAt > limitMs ? socket : undefined;
   }
 
-  /** The socket on which a forwarded request waits for a key, if any. */
-  get waitingSocket(): Socket | undefined {
-    return this.#sent.first?.isPatient === true ? this.#socket : undefined;
+  get wait(): Wait {
+    const { first } = this.#sent;
+    return first === undefined ? 'none' : first.isPatient ? 'patient' : 'owed';
   }
 
   /** Closes the relay once all its requests are answered. */

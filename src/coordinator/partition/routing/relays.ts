@@ -10,6 +10,7 @@ import type { Connection } from '../../../acceptor/connection/connection.js';
 import type { ConnectionRecords } from '../../../acceptor/connection/connection-records.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { Links } from '../links/links.js';
+import type { Wait } from '../links/silence.js';
 import { type ClusterMap, findGroup, type GroupId, type GroupNode } from '../protocol/map.js';
 import { Relay } from './relay.js';
 
@@ -21,8 +22,6 @@ export interface RelaysOptions extends Pick<Environment, 'config' | 'elapsed'> {
   readonly records: ConnectionRecords;
   /** Shared relays were replaced. What a client sends next could overtake what it has sent before. */
   readonly onReplaced: () => void;
-  /** Whether a cluster without disks has given the group up. */
-  readonly isLost: (group: GroupId) => boolean;
 }
 
 export interface ExclusiveRelay {
@@ -48,7 +47,7 @@ interface Destination {
 export class Relays {
   readonly #options: RelaysOptions;
   readonly #destinations = new Map<GroupId, Destination>();
-  readonly #all = new Map<Relay, GroupId>();
+  readonly #all = new Set<Relay>();
   readonly #nodes = new WeakMap<Socket, GroupNode>();
   /** The clients that have relays of their own, until all their forwarded requests are answered. */
   readonly #own = new Map<Connection, Map<GroupId, ExclusiveRelay>>();
@@ -143,23 +142,23 @@ export class Relays {
   }
 
   #open(group: GroupId, settings: readonly Word[], onLongReply?: () => void): Relay {
-    const relay = new Relay({
+    const relay: Relay = new Relay({
       elapsed: this.#options.elapsed,
       protocol: settings[0] as number,
       connect: async () =>
-        this.#destination(group).isDown || this.#options.isLost(group) ? undefined : this.#connect(group, settings),
+        this.#destination(group).isDown ? undefined : this.#connect(group, settings, () => relay.wait),
       ...(onLongReply && { onLongReply }),
     });
-    this.#all.set(relay, group);
+    this.#all.add(relay);
     return relay;
   }
 
-  async #connect(group: GroupId, settings: readonly Word[]): Promise<Socket | undefined> {
+  async #connect(group: GroupId, settings: readonly Word[], wait: () => Wait): Promise<Socket | undefined> {
     const { links } = this.#options;
     let isUp = false;
     for (const node of links.nodesOf(group)) {
       try {
-        const socket = await links.dial(links.addressOf(node), settings, true);
+        const socket = await links.dial(links.addressOf(node), wait, { settings, lendsData: true });
         this.#nodes.set(socket, node);
         this.#destination(group).isDown = false;
         return socket;
@@ -184,30 +183,15 @@ export class Relays {
       destination.shared.clear();
       Object.assign(destination, { nodes, spare: new Map(), isDown: false });
       this.#options.onReplaced();
-      this.#checkWaiting();
-    }
-  }
-
-  /** A node that hangs would keep its waiting clients for ever, though its group has gone on without it. */
-  #checkWaiting(): void {
-    const { links } = this.#options;
-    const probes = new Map<string, Promise<unknown>>();
-    for (const { waitingSocket: socket } of this.#all.keys()) {
-      const node = socket && this.#nodes.get(socket);
-      if (node === undefined) continue;
-      const probe = probes.get(node.peerAddress) ?? links.dial(links.addressOf(node)).then((other) => other.destroy());
-      probes.set(node.peerAddress, probe);
-      probe.catch(() => socket?.destroy());
     }
   }
 
   /** Called periodically. */
   review(): void {
-    const { config, elapsed, links, isLost } = this.#options;
+    const { config, elapsed, links } = this.#options;
     const now = elapsed();
-    for (const [relay, group] of this.#all) {
-      // A silent node would hold up all later requests of these clients, though others have its slots by then.
-      if (isLost(group)) relay.close();
+    links.review();
+    for (const relay of this.#all) {
       if (relay.isClosed && relay.isIdle) this.#all.delete(relay);
       // The other node may wait once for a bin and once for its log before it gives up.
       const socket = relay.silentSocket(now, 2 * config.current.clusterWriteTimeout + 500);
@@ -231,12 +215,12 @@ export class Relays {
 
   async #probe(group: GroupId, destination: Destination): Promise<void> {
     destination.isProbing = true;
-    (await this.#connect(group, [2, 0, 1]))?.destroy();
+    (await this.#connect(group, [2, 0, 1], () => 'none'))?.destroy();
     destination.isProbing = false;
   }
 
   close(): void {
-    for (const relay of this.#all.keys()) relay.close();
+    for (const relay of this.#all) relay.close();
   }
 }
 

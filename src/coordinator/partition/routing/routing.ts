@@ -66,7 +66,6 @@ export class Routing {
       records,
       links: groups.links,
       onReplaced: () => this.#forwarder.fence(),
-      isLost: (group) => groups.standing.isLost(group),
     });
     this.#server = server;
     this.#groups = groups;

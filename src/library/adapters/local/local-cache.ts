@@ -2,6 +2,7 @@
  * Keeps the values that `cached` reads in the process. They are read through a tracker for each node, and dropped when it
  * says so or ends. While there is none, reads go through the application's client and nothing is kept.
  */
+import { leaseClock } from '../../../base/system/suspends.js';
 import type { LocalValues } from '../../embed/cache.js';
 import { Mistake, messageOf } from '../../embed/cache-errors.js';
 import { positiveMs, type Span } from '../../embed/span.js';
@@ -63,7 +64,7 @@ export class LocalCache implements LocalValues {
   }
 
   get(key: string, tags: Words): unknown {
-    return this.#guard.isAvailable ? this.#values.get(key, tags, performance.now()) : undefined;
+    return this.#guard.isAvailable ? this.#values.get(key, tags, leaseClock()) : undefined;
   }
 
   /** A server without STRICT does not report all invalidations. */
@@ -83,7 +84,7 @@ export class LocalCache implements LocalValues {
   /** Undefined after an error, with which the application's client knows what to do. */
   #readTracked(feed: Feed, prefix: string, key: string, named: Words): Promise<unknown> {
     const { lastEnded } = ownInvalidations;
-    const sentAt = performance.now();
+    const sentAt = leaseClock();
     feed.lastReadAt = sentAt;
     return new Promise((resolve) => {
       // The value may have more tags than this caller names.
@@ -141,7 +142,7 @@ export class LocalCache implements LocalValues {
           else reject(error);
         },
       });
-      const feed: Feed = { tracker, keys, trustedUntil: 0, lastReadAt: performance.now(), awaitsHeartbeat: false };
+      const feed: Feed = { tracker, keys, trustedUntil: 0, lastReadAt: leaseClock(), awaitsHeartbeat: false };
       const timer = setInterval(() => this.#tick(feed, connection), HEARTBEAT_MS).unref();
       this.#feeds.set(node, feed);
     });
@@ -149,7 +150,7 @@ export class LocalCache implements LocalValues {
 
   #tick(feed: Feed, connection: Connection): void {
     // By then all its values are too old. So a cache that is no longer used leaves nothing behind.
-    const isUnused = performance.now() > feed.lastReadAt + this.#maxAgeMs + IDLE_MS;
+    const isUnused = leaseClock() > feed.lastReadAt + this.#maxAgeMs + IDLE_MS;
     if (isUnused || connection.isClosed()) feed.tracker.close();
     feed.tracker.checkSilence(HEARTBEAT_MS, Math.max(TRUST_MS, this.#guard.timeoutMs));
     this.#sendHeartbeat(feed, connection.prefix);
@@ -159,7 +160,7 @@ export class LocalCache implements LocalValues {
   #sendHeartbeat(feed: Feed, prefix: string): void {
     const [key] = feed.keys;
     if (key === undefined || feed.awaitsHeartbeat) return;
-    const sentAt = performance.now();
+    const sentAt = leaseClock();
     feed.awaitsHeartbeat = true;
     feed.tracker.require(['EXISTS', prefix + key], () => {
       feed.awaitsHeartbeat = false;

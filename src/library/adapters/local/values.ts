@@ -1,7 +1,7 @@
 /** The values of a local cache: the most recently used that fit, found by key, by tag and by the node that sent them. */
 import { LRUCache } from 'lru-cache';
 
-/** All times are those of `performance.now()`. */
+/** All times are those of `leaseClock()`. */
 export interface Origin {
   readonly keys: Set<string>;
   /** Until then its values are returned, without a further sign of life. */

@@ -215,7 +215,7 @@ describe('a drain', () => {
   });
 
   it('may wait for a new node', () => {
-    expect(drainRefusal(cluster(3, ['*abc']), 'a', true)).toBeUndefined();
+    expect(drainRefusal(cluster(3, ['*abc']), 'a', 'REPLACE')).toBeUndefined();
   });
 
   it('needs memory', () => {
