@@ -115,7 +115,12 @@ function subscribing(kind: TopicKind): Handler<Parts & ClusterParts> {
     updateSubscriber(server, client);
     return NO_REPLY;
   });
-  return (context) => (context.server.cluster.isOut ? NODE_IS_OUT : subscribe(context));
+  return (context) => {
+    if (!context.server.cluster.isOut) return subscribe(context);
+    // ioredis ignores the error, and tries another node only when the connection ends.
+    context.connection.endAfterReply();
+    return NODE_IS_OUT;
+  };
 }
 
 /**

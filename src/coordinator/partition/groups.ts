@@ -91,6 +91,11 @@ export class Groups extends GroupReplica {
     return this.#status?.role === 'leader' && this.logCheck.isClear;
   }
 
+  /** Why this node's picture of the cluster may be a wrong one, or ''. */
+  get doubt(): string {
+    return this.seniority.doubt || this.logCheck.doubt;
+  }
+
   /** Undefined while the log is being replayed: the state is then an old one. */
   get #status(): ConsensusStatus | undefined {
     const log = this.#parts.replication();
@@ -154,7 +159,7 @@ export class Groups extends GroupReplica {
   document(): GroupsDocument | undefined {
     const { map, state } = this;
     if (map === undefined || state === undefined) return undefined;
-    const picture = { map, own: state.id, gossip: this.gossip, view: this.view() as View, doubt: this.logCheck.doubt };
+    const picture = { map, own: state.id, gossip: this.gossip, view: this.view() as View, doubt: this.doubt };
     const { incarnation } = this.standing;
     return {
       ...groupsDocument({ ...picture, isDiskless: incarnation !== undefined }, this.#parts.elapsed()),

@@ -112,7 +112,7 @@ export function clusterDocument(
       cluster.trouble === '' &&
       !groups.membership.isBeginning &&
       groups.standing.incarnation?.mayServe(groups.state?.id) !== false &&
-      groups.logCheck.doubt === '',
+      groups.doubt === '',
     isTooSmall: log.isHalted,
     featureLevel: status.level,
     quorum: status.quorum,

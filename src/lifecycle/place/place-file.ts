@@ -24,6 +24,8 @@ export interface Place {
   readonly cluster: string;
   /** In Unix milliseconds (partition/membership/seniority.ts). Earlier releases leave this out. */
   readonly foundedAt?: number | undefined;
+  /** Where the node has met an older cluster, beside which it must not serve. */
+  readonly older?: readonly HostPort[] | undefined;
   readonly seat?: Seat | undefined;
   /** Client addresses of other nodes, for when its own group can't help. */
   readonly members: readonly HostPort[];

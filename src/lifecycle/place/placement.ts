@@ -75,6 +75,7 @@ export class Placement {
     this.#stopped.signal.throwIfAborted();
     groups.membership.unplaced = undefined;
     groups.seniority.foundedAt = place.foundedAt ?? 0;
+    groups.seniority.setOlder(place.older ?? []);
     config.settle({ nodeId, peers, replicas, ...(origin === 'options' ? {} : { clusterJoin: origin === 'join' }) });
     // A founder may be a member that has lost its disk. It waits for peers that know it (consensus/group/blank.ts).
     const isFounder = seat === undefined && origin === 'found';

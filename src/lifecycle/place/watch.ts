@@ -82,7 +82,10 @@ export class PlaceWatch {
     const { groups, replication, config, log } = this.#server;
     const { map, state } = groups;
     const { isRecovered = false, status } = replication() ?? {};
+    const { older } = groups.seniority;
     try {
+      if (this.#place !== undefined && older.length !== (this.#place.older?.length ?? 0))
+        await this.#store({ ...this.#place, older });
       if (isRecovered && map !== undefined && state !== undefined) {
         const group = findGroup(map, state.id) as Group;
         const isMember = !group.isRetired && lists(group, config.current.nodeId);

@@ -62,6 +62,8 @@ it('tells the subscribers of a drained node, and takes no more', LONG, async () 
   expect(plain(await subscriber.reply())).toEqual(['sunsubscribe', channel, 0]);
   await expect(subscriber.reply()).rejects.toThrow(/closed/);
   await stream.text();
-  await expect(ask(b, 'SUBSCRIBE', 'news')).rejects.toThrow(/^CLUSTERDOWN this node has left/);
+  const late = await b.open();
+  expect(await late.call('SUBSCRIBE', 'news')).toMatch(/^-CLUSTERDOWN this node has left/);
+  await late.closed();
   await waitFor(() => ask(a, 'SPUBLISH', channel, 'still heard').then(() => messages.length !== 0));
 });

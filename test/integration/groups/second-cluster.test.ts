@@ -1,9 +1,9 @@
 /** Nodes that have lost their disks never serve beside the cluster that they were in. */
-import { rmSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { expect, it, onTestFailed, onTestFinished } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/groups.js';
-import { addressOf, Growing, untilStatus } from '../../support/growing.js';
+import { addressOf, clusterCommand, Growing, untilStatus } from '../../support/growing.js';
 import { waitFor } from '../../support/wait.js';
 
 const LONG = { timeout: 240_000 };
@@ -51,7 +51,15 @@ it('founds nothing without a majority of the list, and stops a cluster that a ma
   c.start();
   for (const node of [a, b]) await until(node, 'second cluster');
   await expect(ask(b, 'SET', 'lock', '1', 'NX')).rejects.toThrow(/^CLUSTERDOWN .*second cluster/);
-  await c.terminate();
+  expect(await ask(b, 'CLUSTER', 'INFO')).toContain('cluster_state:fail');
+  expect((await clusterCommand(b, 'wait', '--timeout', '1s')).code).not.toBe(0);
+  expect((await clusterCommand(b, 'status')).text).toContain('second cluster');
+  await waitFor(() => readFileSync(`${a.directory}/cluster/place.json`, 'utf8').includes('older'));
+  await Promise.all([c.terminate(), a.terminate()]);
+  a.start();
+  await until(a, 'second cluster');
+  await waitFor(() => ask(a, 'RAFT', 'RECOVER').then(Boolean, () => false));
+  await until(a, 'ok');
   wipe(c);
   c.start();
   for (const node of [a, b, c]) await until(node, 'ok');

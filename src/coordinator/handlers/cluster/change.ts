@@ -64,7 +64,11 @@ async function remove(context: CommandContext<ClusterParts>): Promise<Answer> {
 
 async function recover(context: CommandContext<ClusterParts & Environment>): Promise<Answer> {
   refuseWithoutDisks(context.server, 'a group that has lost its majority comes back by itself');
-  const { logCheck } = context.server.groups;
+  const { logCheck, seniority } = context.server.groups;
+  if (seniority.doubt !== '') {
+    seniority.setOlder([]);
+    return OK;
+  }
   if (!logCheck.isOutdated) return administer(context, { action: 'recover', gone: context.words });
   return logCheck.accept().then(
     () => OK,

@@ -105,8 +105,10 @@ function countFailureReports(context: CommandContext<Parts>): Answer {
 
 /** A node without its lease forwards nothing either. */
 function info(context: CommandContext<Parts>): Answer {
-  const { isFenced } = context.server.gate;
-  return new Verbatim(infoText(shardsFor(context).map((shard) => ({ ...shard, isUp: shard.isUp && !isFenced }))));
+  const { isFenced, isSecond } = context.server.gate;
+  return new Verbatim(
+    infoText(shardsFor(context).map((shard) => ({ ...shard, isUp: shard.isUp && !isFenced && !isSecond }))),
+  );
 }
 
 export const CLUSTER_SHOW_HANDLERS: Handlers<Parts> = inAnyCluster({

@@ -46,10 +46,14 @@ export function isOlderTwin(other: Origin, own: Origin): boolean {
   return (own.join !== '' && own.join === other.join) || other.nodes.some((node) => own.nodes.includes(node));
 }
 
+const REMEDY =
+  "to keep the older, stop all nodes of this one, empty their 'dir', start them, and run 'ringshard cluster recover' in " +
+  "the older. To keep this one, empty the older's nodes, or stop them for good and run 'ringshard cluster recover' here";
+
 export class Seniority {
   readonly #parts: MembershipParts & Pick<TrackingParts, 'tracking'>;
-  /** By their text. An address stays while nothing answers there: its node may only be cut off. */
-  readonly #older = new Map<string, HostPort>();
+  /** Where it has met an older cluster. An address stays while nothing answers there: its node may only be cut off. */
+  older: readonly HostPort[] = [];
   /** Of this node's cluster. */
   foundedAt = 0;
   /** Set while the node has a place. */
@@ -59,8 +63,12 @@ export class Seniority {
     this.#parts = parts;
   }
 
-  get older(): HostPort[] {
-    return [...this.#older.values()];
+  /** Why this node serves nothing, or ''. */
+  get doubt(): string {
+    const addresses = this.older.map(hostPortText).join(', ');
+    return (
+      addresses && `this node serves nothing, because it is in a second cluster beside an older one at ${addresses}`
+    );
   }
 
   get origin(): Origin {
@@ -69,22 +77,23 @@ export class Seniority {
 
   /** `address` is where that node is to be asked again. */
   hear(other: Origin, address: HostPort): void {
+    const others = this.older.filter((known) => hostPortText(known) !== hostPortText(address));
+    const wasOlder = others.length !== this.older.length;
+    if (isOlderTwin(other, this.origin) !== wasOlder) this.setOlder(wasOlder ? others : [...others, address]);
+  }
+
+  /** Also called with what the node has stored, and with nothing when an operator declares the older cluster gone. */
+  setOlder(older: readonly HostPort[]): void {
     const { gate, log, tracking } = this.#parts;
-    const text = hostPortText(address);
-    const wasSecond = this.#older.size !== 0;
-    if (isOlderTwin(other, this.origin)) this.#older.set(text, address);
-    else this.#older.delete(text);
-    const isSecond = this.#older.size !== 0;
-    if (isSecond === wasSecond) return;
+    const isSecond = older.length !== 0;
+    this.older = older;
+    if (isSecond === gate.isSecond) return;
     gate.set({ isSecond });
     if (!isSecond) {
       log.notice('The older cluster is gone: this node serves again');
       return;
     }
     tracking.invalidateAll();
-    log.warning('This node serves nothing, because it is in a second cluster beside an older one', {
-      older: text,
-      action: "stop the nodes of the cluster whose keys can go, empty their 'dir', and start them again",
-    });
+    log.warning(this.doubt.replace('this', 'This'), { action: REMEDY });
   }
 }
