@@ -5,7 +5,7 @@ import { performance } from 'node:perf_hooks';
 const missedMs = () => Number(readFileSync(process.env.SUSPEND_FILE, 'utf8'));
 const now = performance.now.bind(performance);
 
-performance.now = () => {
+Object.getPrototypeOf(performance).now = () => {
   // The process may be stopped between the two readings.
   for (;;) {
     const [missed, time] = [missedMs(), now()];
