@@ -68,7 +68,7 @@ async function scrapeStandalone(): Promise<string> {
 }
 
 async function scrapeCluster(): Promise<string> {
-  cluster = await Groups.start(1, { replicas: 2, options: { shards: 1 } });
+  cluster = await Groups.start(1, { replicas: 2, options: { shards: 1, 'availability-zone': 'rack' } });
   for (const node of cluster.nodes) await ask(node, 'MSET', '{a}1', 'x', '{a}2', 'x');
   for (const node of cluster.nodes) await ask(node, 'INCR', '{a}1').catch(() => {});
   const scrape = async ({ ports }: ClusterNode) => (await fetch(`http://127.0.0.1:${ports.http}/metrics`)).text();
