@@ -1,10 +1,11 @@
 /** A server, with its place in a cluster and its guests. */
 import { isDiskless } from '../config/index.js';
 import { refuseStoredCluster } from './durability/stored-data.js';
-import { Host } from './guests/host.js';
-import { Placement } from './place/placement.js';
+import type { Host } from './guests/host.js';
+import { needsPlace } from './place/place-file.js';
+import type { Placement } from './place/placement.js';
 import type { RosterService } from './place/roster.js';
-import { PlaceWatch } from './place/watch.js';
+import type { PlaceWatch } from './place/watch.js';
 import { Server, type ServerOptions } from './server.js';
 
 export type NodeOptions = Omit<ServerOptions, 'placement' | 'guests' | 'guestOf'>;
@@ -12,7 +13,8 @@ export type NodeOptions = Omit<ServerOptions, 'placement' | 'guests' | 'guestOf'
 export class Node {
   server!: Server;
   readonly #options: NodeOptions;
-  readonly #host: Host;
+  /** Undefined outside a cluster. */
+  #host: Host | undefined;
   #placement: Placement | undefined;
   #watch: PlaceWatch | undefined;
   #roster: RosterService | undefined;
@@ -28,10 +30,6 @@ export class Node {
 
   private constructor(options: NodeOptions) {
     this.#options = options;
-    this.#host = new Host({
-      ...options,
-      onEnd: (exitCode, reason) => void this.#end(exitCode, reason && `one of its guests has ended: ${reason}`),
-    });
   }
 
   async #start(): Promise<void> {
@@ -42,6 +40,10 @@ export class Node {
     if (isDiskless(config.current)) refuseStoredCluster(config.current);
     const placement = await this.#openPlacement(isFresh !== true || config.current.clusterEnabled);
     if (placement !== undefined) config.settle({ clusterEnabled: true });
+    const code = config.current.clusterEnabled ? await import('./cluster-code.js') : undefined;
+    const guestEnded: ServerOptions['onEnd'] = (exitCode, reason) =>
+      void this.#end(exitCode, reason && `one of its guests has ended: ${reason}`);
+    this.#host = code && new code.Host({ ...this.#options, onEnd: guestEnded });
     const ended: ServerOptions['onEnd'] = (...how) => {
       void this.#close();
       onEnd?.(...how);
@@ -52,17 +54,19 @@ export class Node {
       await this.#close();
       throw error;
     }
-    if (!config.current.clusterEnabled) return;
-    this.#watchPlace();
-    this.#host.attach(this.server);
+    if (code === undefined) return;
+    this.#watchPlace(code);
+    this.#host?.attach(this.server);
   }
 
   async #openPlacement(mayRemember: boolean): Promise<Placement | undefined> {
     const { config, log } = this.#options;
-    if (!isDiskless(config.current)) this.#placement = await Placement.open(config.current, log, mayRemember);
-    else if (config.current.replicas !== 0 || config.current.join !== '') {
+    if (!needsPlace(config.current, mayRemember && !isDiskless(config.current))) return undefined;
+    const { Placement } = await import('./cluster-code.js');
+    if (!isDiskless(config.current)) this.#placement = await Placement.open(config.current, log);
+    else {
       const { RosterService } = await import('./place/roster.js');
-      const options = { guests: () => this.#host.servers, onEnded: () => this.#reviewIncarnation() };
+      const options = { guests: () => this.#host?.servers ?? [], onEnded: () => this.#reviewIncarnation() };
       this.#placement = Placement.withoutDisk((server) => {
         this.#roster ??= new RosterService(server, options);
         return this.#roster;
@@ -72,7 +76,7 @@ export class Node {
     return this.#placement;
   }
 
-  #watchPlace(): void {
+  #watchPlace({ PlaceWatch }: typeof import('./cluster-code.js')): void {
     if (this.#isClosed) return;
     this.#watch = new PlaceWatch(this.server.parts, this.#placement?.place, () => {
       this.#options.log.notice('This node is no longer in its group: it drops its log and joins again');
@@ -93,9 +97,10 @@ export class Node {
     this.#isChanging = true;
     try {
       await this.#watch?.close();
+      const code = await import('./cluster-code.js');
       this.#placement?.close();
       await this.server.changeGroups(() => this.#openPlacement(true) as Promise<Placement>);
-      this.#watchPlace();
+      this.#watchPlace(code);
     } catch (error) {
       if (!this.server.isStopping) await this.#end(1, (error as Error).message);
     }

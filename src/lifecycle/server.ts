@@ -63,7 +63,7 @@ export interface ServerOptions {
   /** Set if the server must find its place in a cluster before it opens its log (node.ts). */
   readonly placement?: Placement | undefined;
   /** The node's other servers (guests/host.ts). They stop before this one, which has their ports. */
-  readonly guests?: { review(): void; reloadTls(): void; stop(): Promise<void> };
+  readonly guests?: { review(): void; reloadTls(): void; stop(): Promise<void> } | undefined;
   /** Set if this server is such a guest. */
   readonly guestOf?: { readonly group: string; readonly host: Server };
 }

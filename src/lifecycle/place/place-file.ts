@@ -2,7 +2,7 @@
  * What a node remembers about its place in a partitioned cluster: `cluster/place.json` in `dir`. A node without a
  * disk remembers nothing.
  */
-import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFile } from '../../base/files/replace-file.js';
 import { makeDirectory, syncDirectory } from '../../base/files/sync-directory.js';
@@ -39,6 +39,11 @@ export function placeDirectory({ dir }: Config): string {
 
 export function placePath(config: Config): string {
   return join(placeDirectory(config), 'place.json');
+}
+
+/** `mayRemember`: `dir` is meant to be this server's. */
+export function needsPlace(config: Config, mayRemember: boolean): boolean {
+  return config.replicas !== 0 || config.join !== '' || (mayRemember && existsSync(placePath(config)));
 }
 
 /** Undefined if there is no such file. Throws if it can't be used. */

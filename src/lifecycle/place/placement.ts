@@ -1,5 +1,4 @@
 /** Gives a starting server its place: the one that it remembers, or a new one. The server then opens its log. */
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import type { DirectoryLock } from '../../base/files/lock/hold.js';
@@ -13,7 +12,7 @@ import { hostPortOf } from '../../rings/messages/client-address.js';
 import { type LogOrigin, STANDALONE_ID } from '../durability/durability.js';
 import { hasLogIn } from '../durability/stored-data.js';
 import type { ServerParts } from '../wiring/index.js';
-import { deleteLog, type Place, placeDirectory, placePath, readPlace, writePlace } from './place-file.js';
+import { deleteLog, type Place, placeDirectory, readPlace, writePlace } from './place-file.js';
 import type { RosterService } from './roster.js';
 import { Search } from './search.js';
 
@@ -30,10 +29,7 @@ export class Placement {
   readonly #roster: ((server: ServerParts) => RosterService) | undefined;
   readonly #stopped = new AbortController();
 
-  /** `mayRemember`: `dir` is meant to be this server's. Undefined if the server needs no place. */
-  static async open(config: Config, log: Logger, mayRemember: boolean): Promise<Placement | undefined> {
-    if (config.replicas === 0 && config.join === '' && !(mayRemember && existsSync(placePath(config))))
-      return undefined;
+  static async open(config: Config, log: Logger): Promise<Placement> {
     makeDirectory(placeDirectory(config));
     const onWait = (line: string): void => log.warning(line);
     const placement = new Placement(await lockDirectory(placeDirectory(config), { onWait }));

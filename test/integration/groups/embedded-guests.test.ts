@@ -60,7 +60,8 @@ it('a released resident keeps its clients, and long values reach the guests', as
   onTestFailed(() => console.log(lines.join('\n')));
   const first = await start('a', { replicas: 2 });
   const options = { join: new URL(first.tlsUrl as string).host };
-  await expect(start('x', { ...options, requirepass: 'wrong' })).rejects.toThrow(/can't join .* the password is wrong/);
+  const stranger = { ...options, requirepass: 'wrong', clusterSecret: 'the-secret-of-other-nodes' };
+  await expect(start('x', stranger)).rejects.toThrow(/can't join .* the password is wrong/);
   const second = await start('b', options);
   const client = second.client();
   await expect.poll(() => votersAt(first)).toEqual(['ab']);
