@@ -128,7 +128,7 @@ async function readyNode(target: Target, timeoutMs: number): Promise<ClusterDocu
   return document;
 }
 
-/** Whether a cluster client can start from this node. Nobody needs the answer who may not ask, or if it is hidden. */
+/** Whether a cluster client can start from this node. True also if the user may not ask, or the topology is hidden. */
 function hasSlots(target: Target, timeoutMs: number): Promise<boolean> {
   return ask(target, ['CLUSTER', 'SLOTS'], (ranges) => Array.isArray(ranges) && ranges.length !== 0, timeoutMs).catch(
     ({ message }: Error) => /: NOPERM |cluster support disabled/.test(message),

@@ -68,7 +68,12 @@ export class Cluster {
 
   /** Whether clients are told that this is a cluster. */
   get isShown(): boolean {
-    return this.isEnabled && this.#options.config.current.clusterTopology === 'shown';
+    return this.isEnabled && !this.isHidden;
+  }
+
+  /** Whether this is a cluster that passes for a single server. */
+  get isHidden(): boolean {
+    return this.isEnabled && this.#options.config.current.clusterTopology === 'hidden';
   }
 
   /** Whether the cluster has gone on without this node, so that no message from another node reaches it. */

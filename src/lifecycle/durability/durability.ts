@@ -116,7 +116,7 @@ export interface DurabilityOptions {
   /** Set if the server is already running: the log then starts from its current data (consensus/succession.ts). */
   readonly successor?: ConsensusSettings['successor'];
   readonly fatal: (reason: string) => void;
-  /** Called once if a group with fixed peers and no disks has lost its majority. Without a leader, it never had keys. */
+  /** Called once if a group with fixed peers and no disks has lost its majority. A log that never had a leader has no keys. */
   readonly onLost: (hadLeader: boolean) => void;
 }
 

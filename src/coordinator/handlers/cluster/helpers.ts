@@ -61,7 +61,7 @@ export function slotRangeOf(start: string | undefined, end: string | undefined):
 /** Marks the client as cluster-aware, which allows redirecting it to another node. */
 export function markClusterAware({ server, client }: CommandContext<ClusterParts>): void {
   // One request's CLUSTER SLOTS must not limit the others' KEYS and FLUSHALL to one group.
-  if (client.isShared || server.cluster.isEnabled !== server.cluster.isShown) return;
+  if (client.isShared || server.cluster.isHidden) return;
   client.isClusterAware = true;
   server.redirects.apply(client);
 }

@@ -5,7 +5,7 @@
  */
 import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
 import { type HostPort, hostPortText } from '../../../rings/messages/client-address.js';
-import { isCount, isText, listOf, shape } from '../protocol/parse.js';
+import { isCount, isHostPort, isText, listOf, shape } from '../protocol/parse.js';
 import type { MembershipParts } from './own-group.js';
 
 /** The request and the reply of GROUP ORIGIN. */
@@ -28,10 +28,9 @@ const NO_ORIGIN: Origin = {
   ...{ nodes: [], older: [] },
 };
 
-const isAddress = shape({ host: isText, port: isCount });
 const isOrigin = shape({
-  ...{ cluster: isText, foundedAt: isCount, join: isText, address: isAddress },
-  ...{ nodes: listOf(isText), older: listOf(isAddress) },
+  ...{ cluster: isText, foundedAt: isCount, join: isText, address: isHostPort },
+  ...{ nodes: listOf(isText), older: listOf(isHostPort) },
 });
 
 export function parseOrigin(json: string): Origin {

@@ -108,10 +108,14 @@ function nodeViewOf(
   return { name, peerAddress, address, isVoter, zone, isConnected, isSilent, isWorking, isLeaving, isStranded, lag };
 }
 
-/** A new guest has no address until its leader has met it. */
+/** A guest's zone is taken from its host, because a new guest has no address until its leader has met it. */
 export function zoneOf(map: ClusterMap, node: GroupNode): string {
-  const resident = isGuest(node) ? homeOf(map, node.name)?.nodes.find(({ name }) => name === node.name) : undefined;
-  return (resident ?? node).address.zone ?? '';
+  return (hostOf(map, node) ?? node).address.zone ?? '';
+}
+
+/** For a guest, its node's entry in the group where that is a resident. */
+function hostOf(map: ClusterMap, node: GroupNode): GroupNode | undefined {
+  return isGuest(node) ? homeOf(map, node.name)?.nodes.find(({ name }) => name === node.name) : undefined;
 }
 
 /**
@@ -128,7 +132,7 @@ function zonesThatAreOut(replicas: number, residents: readonly NodeView[]): Set<
 }
 
 function hasMoved(map: ClusterMap, node: GroupNode): boolean {
-  const host = isGuest(node) ? homeOf(map, node.name)?.nodes.find(({ name }) => name === node.name) : undefined;
+  const host = hostOf(map, node);
   return host !== undefined && host.peerAddress !== hostAddressOf(node.peerAddress);
 }
 

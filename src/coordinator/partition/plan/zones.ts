@@ -50,7 +50,7 @@ export function layoutOf(replicas: number, nodes: readonly Zoned[]): Layout {
   return { perZone, seats };
 }
 
-/** How many of `members` would be lost together with `node`, or are that node. */
+/** How many of `members` are in this node's zone. 0 for a node without one. */
 export function neighboursOf({ zone }: Zoned, members: readonly Zoned[]): number {
   return zone === '' ? 0 : members.filter((member) => member.zone === zone).length;
 }

@@ -15,7 +15,6 @@ import {
   type GroupNode,
   mergeMaps,
   newGroup,
-  partOf,
   withGroup,
 } from './map.js';
 import type { GroupState, MoveId, MovePhase } from './state.js';
@@ -108,11 +107,7 @@ function withNewGroup(map: ClusterMap, id: GroupId): ClusterMap {
 
 /** The group's map once it has learned of `heard`. No group is dropped during a move: only its target may end that. */
 export function mapAfter({ id, map, outgoing }: GroupState, heard: ClusterMap): ClusterMap {
-  if (outgoing === undefined) return mergeMaps(map, heard, id);
-  return mergeMaps(
-    map,
-    partOf(heard, () => true),
-  );
+  return mergeMaps(map, outgoing === undefined ? heard : { ...heard, generation: undefined }, id);
 }
 
 /** Also ends a move whose outcome the map shows. */

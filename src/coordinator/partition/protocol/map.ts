@@ -225,7 +225,7 @@ function supersedes(heard: Group, known: Group | undefined): boolean {
   return heard.isRetired === known.isRetired ? heard.version > known.version : heard.isRetired;
 }
 
-/** Whether a map would list the group unless that has ended. */
+/** Whether the group is so much older than the map that its absence from it means that it has ended (see `Dated`). */
 export function isOldFor({ generation = 0 }: Dated, group: Dated): boolean {
   return (group.generation ?? 0) + 2 <= generation;
 }

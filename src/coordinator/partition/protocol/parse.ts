@@ -25,6 +25,8 @@ export const optional =
   (value) =>
     value === undefined || check(value);
 
+export const isHostPort: Check = shape({ host: isText, port: isCount });
+
 const isNode = shape({
   name: isText,
   peerAddress: isText,

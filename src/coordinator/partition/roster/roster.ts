@@ -6,7 +6,7 @@
 import { majorityOf } from '../../../base/majority.js';
 import type { HostPort } from '../../../rings/messages/client-address.js';
 import type { GroupId } from '../protocol/map.js';
-import { isCount, isFlag, isGroupId, isText, listOf, optional, shape } from '../protocol/parse.js';
+import { isCount, isFlag, isGroupId, isHostPort, isText, listOf, optional, shape } from '../protocol/parse.js';
 
 export interface Member {
   /** Random, and new for each incarnation. */
@@ -91,7 +91,7 @@ export function hasMember({ members }: Roster, id: string): boolean {
   return members.some((member) => member.id === id);
 }
 
-const isMember = shape({ id: isText, name: isText, address: shape({ host: isText, port: isCount }) });
+const isMember = shape({ id: isText, name: isText, address: isHostPort });
 const isRoster = shape({
   ...{ cluster: isText, number: isCount, members: listOf(isMember), size: isCount, replicas: isCount },
   ...{ lost: listOf(isGroupId), heir: isText },
