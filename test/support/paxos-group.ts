@@ -12,6 +12,7 @@ export const TIMEOUT_MS = 3000;
 
 export class PaxosGroup {
   now = 1;
+  suspendedMs = 0;
   /** No commands run meanwhile. */
   isSpent = false;
   readonly stores = new Map<string, SimulatedStore>();
@@ -39,6 +40,7 @@ export class PaxosGroup {
         () => this.isSpent,
       ),
       monotonic: () => this.now,
+      suspendedMs: () => this.suspendedMs,
       random: () => this.#random.word() / 2 ** 32,
       timeoutMs: TIMEOUT_MS,
       send: (to, packet) => {

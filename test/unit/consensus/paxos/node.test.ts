@@ -101,6 +101,15 @@ describe('a read', () => {
     expect([read(), read(), read()]).toEqual([['read'], ['lease'], []]);
   });
 
+  it('asks a quorum again after a suspend, although the monotonic clock has not moved', () => {
+    const group = new PaxosGroup(ABC);
+    group.run('a', 'k', COUNT);
+    const read = () => typesSentBy(group, 'b', () => group.run('b', 'k', GET));
+    expect([read(), read(), read()]).toEqual([['read'], ['lease'], []]);
+    group.suspendedMs = 3000;
+    expect(read()).toEqual(['lease']);
+  });
+
   it("delays another node's write by the lease, but not its own", () => {
     const group = new PaxosGroup(ABC);
     group.run('a', 'k', COUNT);
