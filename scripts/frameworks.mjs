@@ -16,6 +16,7 @@ const FRAMEWORKS = [
     'reflect-metadata',
   ],
   ...['keyv@5', 'keyv6@npm:keyv@6', '@keyv/test-suite@2', 'ioredis@6'],
+  ...['@opentelemetry/api@1', '@opentelemetry/sdk-trace-node@2'],
 ];
 const RUNNERS = [
   'jest@29',

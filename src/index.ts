@@ -4,7 +4,7 @@ export type { Word } from './acceptor/clients/in-process/request-writer.js';
 export { ConfigError } from './config/error.js';
 export type { Config, ConfigOptions } from './config/index.js';
 export type { BloomInfo, BloomInsertOptions, BloomOptions } from './library/embed/bloom-methods.js';
-export type { CachedOptions, InvalidateOptions } from './library/embed/cache.js';
+export type { CachedOptions, InvalidateOptions } from './library/embed/cache-options.js';
 export type { Client, ClientOptions, TransactionOptions } from './library/embed/client.js';
 export type { BlockingOptions } from './library/embed/connection.js';
 export type { Clock, FailOptions, Faults, Snapshot } from './library/embed/controls.js';

@@ -29,7 +29,9 @@ describe.skipIf(!HAS_FRAMEWORKS)('in a project with the package', () => {
   });
 
   it("runs the guide's examples", async () => {
-    expect([await node('products.mjs'), await node('keyv.mjs')]).toEqual(['1\n25\n', 'undefined\n']);
+    expect([await node('products.mjs'), await node('keyv.mjs')]).toEqual(['1\n25 2027\n', 'undefined\n']);
+    const guide = readFileSync(pathOf('docs/guide/caching.md'), 'utf8');
+    expect(await node('spans.mjs')).toBe(/node spans\.mjs\n(.*?)```/s.exec(guide)?.[1]);
   });
 
   it('stores for NestJS and Keyv 6', async () => {

@@ -6,12 +6,14 @@ import { SEED } from '../support/seed.js';
 import { type Item, PLAIN, SHELL, Site, type SiteProcess, TAGGED } from './next-site.js';
 
 const JOURNAL = 'next:journal';
+/** The commands that the first release of the handlers sent. */
+const FIRST_RULES = '+get +set +unlink +cache.get +cache.set +cache.invalidate +cache.stale';
 const KINDS = ['page', 'fetch', 'use'] as const;
 const itemOf = (kind: Item['kind'], ...tags: string[]): Item => ({ kind, key: `/${tags.length}${tags[0]}`, tags });
 const numbered = (count: number) => Array.from({ length: count }, (_, i) => `tag-${i}`);
 
-async function twoProcesses(): Promise<[Site, SiteProcess, SiteProcess]> {
-  const site = await Site.open();
+async function twoProcesses(rules?: string): Promise<[Site, SiteProcess, SiteProcess]> {
+  const site = await Site.open(rules);
   const [a, b] = [site.start(), site.start()];
   await Promise.all([a.beat(), b.beat()]);
   return [site, a, b];
@@ -92,15 +94,33 @@ class Model {
 }
 
 describe.skipIf(!HAS_FRAMEWORKS)('the handlers of Next.js', () => {
-  it.each([0, 1, 2, 3].map((i) => SEED * 4 + i))('serve nothing from before a revalidation, seed %i', async (seed) => {
-    const model = new Model(await Site.open(), new Random(seed));
-    for (let round = 1; round <= 400; round++) {
-      await Promise.all([model.act(), model.act(), model.act()]);
-      if (round % 25 === 0) await model.harm();
-    }
-    expect(model.seen.fresh).toBeGreaterThan(50);
-    expect(model.seen.stale).toBeGreaterThan(0);
-  });
+  it.each(['+@all', '+@all', '+@all', FIRST_RULES, FIRST_RULES].map((rules, i) => [SEED * 5 + i, rules] as const))(
+    'serve nothing from before a revalidation, seed %i, with %s',
+    async (seed, rules) => {
+      const model = new Model(await Site.open(rules), new Random(seed));
+      for (let round = 1; round <= 400; round++) {
+        await Promise.all([model.act(), model.act(), model.act()]);
+        if (round % 25 === 0) await model.harm();
+      }
+      expect(model.seen.fresh).toBeGreaterThan(50);
+      expect(model.seen.stale).toBeGreaterThan(0);
+    },
+  );
+
+  it.each([FIRST_RULES, `+@read ${FIRST_RULES}`])(
+    'keep a short journal in a string for a user with %s',
+    async (rules) => {
+      const [site, a, b] = await twoProcesses(rules);
+      const items = KINDS.flatMap((kind) => [itemOf(kind, 'b'), itemOf(kind, 'c')]);
+      for (const item of items) await a.put(item, '1');
+      for (let i = 0; i < 40; i++) await Promise.all([a.revalidate([`a${i}`]), b.revalidate([`b${i}`])]);
+      await a.revalidate(['b', ...PLAIN.tags]);
+      const seen = await Promise.all([...items, PLAIN].map((item) => b.see(item)));
+      expect(seen).toEqual(['miss', '1', 'miss', '1', 'miss', '1', 'miss']);
+      expect(JSON.parse(await site.call('GET', JOURNAL))).toHaveLength(100);
+      expect(a.errors.filter((error) => !error.includes('does without it'))).toEqual([]);
+    },
+  );
 
   describe.each(KINDS)('with a %s entry', (kind) => {
     const item = itemOf(kind, 'b');

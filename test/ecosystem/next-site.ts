@@ -74,7 +74,7 @@ export class SiteProcess {
   constructor(site: Site, code: string, given: NextOptions) {
     const call = (command: string, ...args: string[]) => {
       const error = this.fault(command);
-      return error === undefined ? site.call(command, ...args) : Promise.reject(new Error(error));
+      return error === undefined ? site.callAsApplication(command, ...args) : Promise.reject(new Error(error));
     };
     this.#client = { call, status: 'ready' };
     const options = { timeout: '1m', lease: 1, onError: (error: unknown) => this.errors.push(`${error}`), ...given };
@@ -151,18 +151,25 @@ export class SiteProcess {
 export class Site {
   server!: EmbeddedServer;
   #client!: ReturnType<EmbeddedServer['client']>;
+  #application!: ReturnType<EmbeddedServer['client']>;
+  #rules = '';
 
-  static async open(): Promise<Site> {
+  /** `rules` are the ACL rules of the handlers' user. */
+  static async open(rules = '+@all'): Promise<Site> {
     const site = new Site();
+    site.#rules = rules;
     await site.restartServer();
     onTestFinished(() => site.server.close());
     return site;
   }
 
   async restartServer(): Promise<void> {
-    const [old, oldClient] = [this.server, this.#client];
-    this.server = await createServer({ shards: 2 });
-    this.#client = this.server.client();
+    const [old, oldClient] = [this.server, this.#application];
+    const server = await createServer({ shards: 2 });
+    const [client, application] = [server.client(), server.client()];
+    await client.call('ACL', 'SETUSER', 'app', 'on', 'nopass', '~*', '+ping', ...this.#rules.split(' '));
+    await application.call('AUTH', 'app', '');
+    [this.server, this.#client, this.#application] = [server, client, application];
     // The commands under way are answered first.
     await oldClient?.call('PING');
     await old?.close();
@@ -170,6 +177,10 @@ export class Site {
 
   call<Reply>(command: string, ...args: string[]): Promise<Reply> {
     return this.#client.call<Reply>(command, ...args);
+  }
+
+  callAsApplication(command: string, ...args: string[]): Promise<unknown> {
+    return this.#application.call(command, ...args);
   }
 
   /** On a new machine. */

@@ -1,5 +1,8 @@
 /** Clients and caches for the tests of `ringshard/cache`. They end with their test. */
 import { Cluster, Redis, type RedisOptions } from 'ioredis';
+import { createClient } from 'redis';
+import { createClient as createClient4 } from 'redis4';
+import { createClient as createClient5 } from 'redis5';
 import type { Cache, CachedOptions } from 'ringshard/cache';
 import { onTestFinished } from 'vitest';
 import { Link } from './cluster/link.js';
@@ -17,6 +20,25 @@ function ending<Client extends Redis | Cluster>(client: Client): Client {
 
 export const ioredisAt = (port: number, options: RedisOptions = {}): Redis =>
   ending(new Redis({ host: HOST, port, retryStrategy: () => 20, ...(options as object) }));
+
+async function nodeRedisAt(create: typeof createClient, port: number) {
+  const client = create({ socket: { host: HOST, port } }).on('error', () => {});
+  onTestFinished(() => client.disconnect());
+  await client.connect();
+  return client;
+}
+
+/** Each opens a plain client, which has connected. */
+export const CLIENTS = {
+  ioredis: async (port: number) => {
+    const client = ioredisAt(port);
+    await client.ping();
+    return client;
+  },
+  'node-redis 4': (port: number) => nodeRedisAt(createClient4 as never, port),
+  'node-redis 5': (port: number) => nodeRedisAt(createClient5 as never, port),
+  'node-redis 6': (port: number) => nodeRedisAt(createClient, port),
+};
 
 export const clusterAt = (ports: readonly number[], options: object = {}): Cluster =>
   ending(

@@ -7,12 +7,14 @@
  */
 
 import { INVALIDATED_MAX } from '../../engine/layout/tags.js';
-import { isMistake, isReply, messageOf, replyOf } from '../embed/cache-errors.js';
+import { isForbidden, isMistake, isReply, messageOf, replyOf } from '../embed/cache-errors.js';
+import { errorChannel, outageChannel } from '../embed/cache-events.js';
 import type { Send } from '../embed/cache-reads.js';
 import { positiveMs, type Span } from '../embed/span.js';
 import { Backlog, type Removal } from './backlog.js';
 import { type ClientSource, type Connection, connect, keyOf } from './client.js';
 import { Deadlines, idle } from './deadlines.js';
+import { findNewMasters } from './nodes.js';
 import { ownInvalidations } from './own-invalidations.js';
 
 export interface GuardOptions {
@@ -30,6 +32,8 @@ const TIMEOUT_MS = 500;
 const INVALIDATION_TIMEOUT_MS = 5000;
 const RETRY_MS = 100;
 const LOG_PAUSE_MS = 60_000;
+const FORBIDDEN_PAUSE_MS = 60_000;
+const TOPOLOGY_PAUSE_MS = 1000;
 /** No lease gets this token, so its release is a write without an effect. */
 const UNUSED_TOKEN = '9223372036854775807';
 
@@ -68,6 +72,12 @@ export class Guard {
   readonly #onError: (error: unknown) => void;
   readonly #deadlines: Deadlines;
   readonly #backlog = new Backlog();
+  /** The optional commands that were refused, each with its error while it is not sent. */
+  readonly #forbidden = new Map<string, unknown>();
+  /** The keys whose write has timed out, and may still land after a newer one. Each has the end of those writes. */
+  readonly #unsettled = new Map<string, Promise<unknown>>();
+  /** Stops waiting for the current probe. */
+  #abandonProbe: (isAnswered: false) => void = ignore;
   #connecting: Promise<Connection> | undefined;
   #connection: Connection | undefined;
   #hasAnswered = false;
@@ -101,6 +111,7 @@ export class Guard {
   /** Never throws. */
   report(error: unknown): void {
     this.errors++;
+    errorChannel.publish({ error });
     (async () => this.#onError(error))().catch(console.error);
   }
 
@@ -123,11 +134,35 @@ export class Guard {
    * For commands that do no harm if they are lost or late: reads, leases, and writes under a lease. Rejects at once
    * during an outage. Its errors have been reported, if they are tolerable. `via` sends it in place of the client.
    */
-  send(words: Words, via?: Send): Promise<unknown> {
-    if (this.#outage === undefined) return this.#timed(words, this.timeoutMs, this.#onFailure, undefined, via);
-    void this.#recover();
-    return Promise.reject(this.#outage.error);
+  send(words: Words, via?: Send, onFailure = this.#onFailure): Promise<unknown> {
+    if (this.#outage !== undefined) {
+      void this.#recover();
+      return Promise.reject(this.#outage.error);
+    }
+    if (this.#unsettled.size !== 0 && this.#unsettled.has(String(words[1])))
+      return Promise.reject(new Error(`a write of ${words[1]} is still unanswered`));
+    return this.#timed(words, this.timeoutMs, onFailure, undefined, via);
   }
+
+  /**
+   * Like `send`, for a command that earlier releases did without, so that a user's permissions may lack it. The caller
+   * falls back if `isForbidden`. That is reported once, and the command is tried again only after a pause.
+   */
+  sendOptional(words: Words): Promise<unknown> {
+    const refusal = this.#forbidden.get(words[0] as string);
+    return refusal === undefined ? this.send(words, undefined, this.#onOptionalFailure) : Promise.reject(refusal);
+  }
+
+  readonly #onOptionalFailure = (error: unknown, words: Words): void => {
+    const name = words[0] as string;
+    if (!isForbidden(error)) this.#onFailure(error, words);
+    else if (this.#forbidden.get(name) === undefined) {
+      if (!this.#forbidden.has(name))
+        this.report(new Error(`${messageOf(error)} (the cache does without it, but less well)`, { cause: error }));
+      this.#forbidden.set(name, error);
+      void idle(FORBIDDEN_PAUSE_MS).then(() => this.#forbidden.set(name, undefined));
+    }
+  };
 
   /** Gives up a lease, even during an outage, so that nobody waits for its end. Never rejects. */
   async release(key: string, token: string): Promise<void> {
@@ -139,7 +174,11 @@ export class Guard {
    * A write without a lease. If it fails, the key is removed: it has an old value, or may get this one after a newer one.
    * `wider` is a tag of the key, for a full backlog.
    */
-  async replace(words: Words, wider?: string): Promise<void> {
+  replace(words: Words, wider?: string): Promise<void> {
+    return ownInvalidations.during([words[1] as string], this.#replace(words, wider));
+  }
+
+  async #replace(words: Words, wider: string | undefined): Promise<void> {
     const removal: Removal = ['UNLINK', words[1] as string];
     const removeLater = (error: unknown): void => {
       if (!this.#backlog.add(removal, wider)) this.report(failureOf(error, false));
@@ -149,16 +188,26 @@ export class Guard {
       removeLater(this.#outage.error);
       throw this.#outage.error;
     }
+    const sent = this.#transmit(words);
     try {
       const limitMs = this.#hasAnswered ? this.timeoutMs : this.#patienceMs;
-      await this.#timed(words, limitMs, this.#onFailure, removeLater);
+      await this.#timed(words, limitMs, this.#onFailure, removeLater, () => sent);
     } catch (error) {
+      this.#avoidUntil(sent, String(removal[1]));
       // In the client's queue it is right behind the write. Only a pool can change their order.
       const removed = this.#timed(removal, this.timeoutMs).catch((cause) => isFinal(cause) || removeLater(cause));
       if (this.isAvailable || this.#isCatchingUp) await removed;
       else removeLater(error);
       throw error;
     }
+  }
+
+  /** After a fail-over, the outage can end while the write still waits on the old master's connection. */
+  #avoidUntil(sent: Promise<unknown>, key: string): void {
+    const settled = Promise.allSettled([sent, this.#unsettled.get(key)]).then(() => {
+      if (this.#unsettled.get(key) === settled) this.#unsettled.delete(key);
+    });
+    this.#unsettled.set(key, settled);
   }
 
   /** Resolves when the server has confirmed it. Otherwise it is reported, rejects, and is repeated later. */
@@ -172,7 +221,7 @@ export class Guard {
 
   /** Invalidates one key. Returns whether it existed. */
   async delete(key: string, wider?: string): Promise<boolean> {
-    return Number(await this.#remove('UNLINK', [key], wider)) === 1;
+    return Number(await ownInvalidations.during([key], this.#remove('UNLINK', [key], wider))) === 1;
   }
 
   async #remove(command: Removal[0], names: Words, wider: string | undefined): Promise<unknown> {
@@ -257,7 +306,10 @@ export class Guard {
 
   #open(error: unknown, words: Words): void {
     this.#isCatchingUp = false;
-    this.#outage ??= { error, probe: probeFor(words) };
+    if (this.#outage === undefined) {
+      this.#outage = { error, probe: probeFor(words) };
+      outageChannel.publish({ isAvailable: false, error });
+    }
     void this.#recover();
   }
 
@@ -265,6 +317,8 @@ export class Guard {
   async #recover(): Promise<void> {
     if (this.#isRecovering) return;
     this.#isRecovering = true;
+    const ended = new AbortController();
+    void this.#followFailovers(ended.signal);
     let waitMs = this.#patienceMs;
     while (this.#outage !== undefined && !this.#connection?.isClosed()) {
       const outcome = await this.#probe(this.#outage.probe, waitMs);
@@ -276,12 +330,27 @@ export class Guard {
       if (this.#backlog.isEmpty && outcome === 'prompt') this.#outage = undefined;
       else if (outcome !== 'late') await idle(RETRY_MS);
     }
+    ended.abort();
     this.#isRecovering = false;
+    if (this.isAvailable) outageChannel.publish({ isAvailable: true });
+  }
+
+  /** A cluster client learns of a new master from the old one's redirection, so it would wait for a dead one for ever. */
+  async #followFailovers(ended: AbortSignal): Promise<void> {
+    for (await idle(TOPOLOGY_PAUSE_MS); !ended.aborted; await idle(TOPOLOGY_PAUSE_MS)) {
+      const connection = this.#connection;
+      if (connection?.isClosed() === false && (await findNewMasters(connection.client))) this.#abandonProbe(false);
+    }
   }
 
   async #probe(words: Words, waitMs: number): Promise<'prompt' | 'late' | 'failed' | 'unanswered'> {
     const deadline = this.#deadlines.start(this.timeoutMs, ignore);
-    const answered = this.#transmit(words).then(() => true, isReply);
+    const answered = new Promise<boolean>((resolve) => {
+      this.#abandonProbe = resolve;
+      void this.#transmit(words)
+        .then(() => true, isReply)
+        .then(resolve);
+    });
     const isAnswered = await Promise.race([answered, idle(waitMs)]);
     const isPrompt = this.#deadlines.stop(deadline);
     if (isAnswered === undefined) return 'unanswered';

@@ -1,11 +1,21 @@
 /** `ringshard/cache`: tags and leases for programs and frameworks, over their own Redis client. It loads no server. */
 import { Cache } from '../embed/cache.js';
+import type { Serializer } from '../embed/cache-options.js';
 import type { ClientSource } from './client.js';
 import { Guard, type GuardOptions } from './guard.js';
 import { LocalCache, type LocalOptions } from './local/local-cache.js';
 import { SemanticCache, type SemanticCacheOptions } from './semantic.js';
 
-export type { Cache, CachedOptions, CacheStats, InvalidateOptions } from '../embed/cache.js';
+export type { Cache, CacheStats } from '../embed/cache.js';
+export type { CacheEvent } from '../embed/cache-events.js';
+export {
+  type CachedOptions,
+  type EntryOptions,
+  type InvalidateOptions,
+  type Serializer,
+  type WithOptions,
+  withOptions,
+} from '../embed/cache-options.js';
 export type { ClientSource, RedisClient } from './client.js';
 export type { Embedding } from './embedding-index.js';
 export { KeyvStore, type KeyvStoreOptions } from './keyv.js';
@@ -21,16 +31,23 @@ export type {
   SemanticCacheStats,
   SemanticMatch,
 } from './semantic.js';
+export { typedSerializer } from './typed-serializer.js';
 
 export interface CacheOptions extends GuardOptions {
+  /** Turns values into text and back. Default: `JSON`, which returns a Date as a string. See `typedSerializer`. */
+  readonly serializer?: Serializer | undefined;
   /** Keeps hot values in this process, until the server says that they have changed. */
   readonly local?: boolean | LocalOptions | undefined;
 }
 
-/** Gives a client the `cached` and `invalidate` of the embedded one. */
-export function createCache(client: ClientSource, { local, ...options }: CacheOptions = {}): Cache {
+/** A cache over a Redis client, which goes on without the server while that is unavailable. */
+export function createCache(client: ClientSource, { local, serializer = JSON, ...options }: CacheOptions = {}): Cache {
   const guard = new Guard(client, options);
-  return new Cache(guard, local ? new LocalCache(guard, local === true ? {} : local) : undefined);
+  return new Cache(
+    guard,
+    serializer,
+    local ? new LocalCache(guard, serializer, local === true ? {} : local) : undefined,
+  );
 }
 
 /** A cache that also answers a similar question, by the distance between embeddings. */

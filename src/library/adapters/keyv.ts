@@ -1,6 +1,7 @@
 /** A store for Keyv 5 and 6, and so for cache-manager and NestJS. Each key has its namespace as a tag. */
 import { EventEmitter } from 'node:events';
-import { EntryReader, tagList } from '../embed/cache-reads.js';
+import { isForbidden } from '../embed/cache-errors.js';
+import { EntryReader, givenTags, tagList } from '../embed/cache-reads.js';
 import { type ClientSource, senderOf, withoutPrefix } from './client.js';
 import { Guard, type GuardOptions } from './guard.js';
 import { clientOfNode, nodesOf } from './nodes.js';
@@ -27,7 +28,7 @@ export class KeyvStore extends EventEmitter {
   /** Keyv 5 has an iterator only for the dialects that it knows. */
   readonly opts: KeyvStoreOptions & { readonly dialect: 'redis' };
   readonly #guard: Guard;
-  readonly #reader = new EntryReader((words) => this.#guard.send(words));
+  readonly #reader = new EntryReader((words) => this.#guard.sendOptional(words));
 
   constructor(client: ClientSource, options: KeyvStoreOptions = {}) {
     super();
@@ -126,8 +127,16 @@ export class KeyvStore extends EventEmitter {
 
   /** Keyv cannot refresh a value, so a stale one is a miss. Errors of the option `tags` are thrown, not rejected. */
   #read(key: string): Promise<string | undefined> {
-    const entry = this.#reader.read(this.#prefix + key, this.#tagsOf(key));
-    return entry.then(([state, text]) => (state === 'fresh' ? (text as string) : undefined));
+    const name = this.#prefix + key;
+    return this.#reader.read(name, this.#tagsOf(key)).then(
+      ([state, text]) => (state === 'fresh' ? (text as string) : undefined),
+      (error: unknown) => (isForbidden(error) ? this.#readPlainly(name) : Promise.reject(error)),
+    );
+  }
+
+  /** The first release read with GET, and its users may have no other permission. An empty value is a lease. */
+  async #readPlainly(name: string): Promise<string | undefined> {
+    return ((await this.#guard.send(['GET', name])) as string | null) || undefined;
   }
 
   /**
@@ -141,7 +150,7 @@ export class KeyvStore extends EventEmitter {
     const errors: unknown[] = [];
     for (const reading of readings) {
       try {
-        for (const tag of tagList(this.opts.tags?.(reading) ?? [])) if (tag !== undefined) tags.add(String(tag));
+        for (const tag of givenTags(this.opts.tags?.(reading) ?? [])) if (tag !== undefined) tags.add(String(tag));
       } catch (error) {
         if (errors.push(error) === readings.length) throw errors[0];
       }

@@ -1,46 +1,48 @@
 /**
  * Tells the local caches of the invalidations that this process makes, through whichever adapter. The server's messages
  * come on another connection, so they may arrive after the reply.
+ *
+ * A write or deletion counts as an invalidation of the key's name. A key and a tag of one name only cause a needless read.
  */
 
-type Tags = readonly string[];
+type Names = readonly string[];
 
 /** A list from older to newer, so that only the reads under way keep it from being collected. */
 interface Ended {
-  readonly tags: ReadonlySet<string>;
+  readonly names: ReadonlySet<string>;
   next?: Ended;
 }
 
 class OwnInvalidations {
   /** Called when one begins. */
-  readonly listeners = new Set<(tags: Iterable<string>) => void>();
-  lastEnded: Ended = { tags: new Set() };
-  /** Their number, by tag. */
+  readonly listeners = new Set<(names: Iterable<string>) => void>();
+  lastEnded: Ended = { names: new Set() };
+  /** Their number, by name. */
   readonly #running = new Map<string, number>();
 
-  /** Whether an invalidation of one of the tags is running, or has ended after `since`. */
-  concern(tags: Tags, since: Ended = this.lastEnded): boolean {
+  /** Whether an invalidation of one of the names is running, or has ended after `since`. */
+  concern(names: Names, since: Ended = this.lastEnded): boolean {
     for (let ended = since.next; ended !== undefined; ended = ended.next)
-      for (const tag of tags) if (ended.tags.has(tag)) return true;
-    return tags.some((tag) => this.#running.has(tag));
+      for (const name of names) if (ended.names.has(name)) return true;
+    return names.some((name) => this.#running.has(name));
   }
 
-  during<T>(names: Tags, invalidation: Promise<T>): Promise<T> {
-    const tags = new Set(names.map(String));
-    this.#count(tags, 1);
-    for (const listener of this.listeners) listener(tags);
+  during<T>(given: Names, invalidation: Promise<T>): Promise<T> {
+    const names = new Set(given.map(String));
+    this.#count(names, 1);
+    for (const listener of this.listeners) listener(names);
     return invalidation.finally(() => {
-      this.#count(tags, -1);
-      this.lastEnded.next = { tags };
+      this.#count(names, -1);
+      this.lastEnded.next = { names };
       this.lastEnded = this.lastEnded.next;
     });
   }
 
-  #count(tags: Iterable<string>, change: number): void {
-    for (const tag of tags) {
-      const count = (this.#running.get(tag) ?? 0) + change;
-      if (count === 0) this.#running.delete(tag);
-      else this.#running.set(tag, count);
+  #count(names: Iterable<string>, change: number): void {
+    for (const name of names) {
+      const count = (this.#running.get(name) ?? 0) + change;
+      if (count === 0) this.#running.delete(name);
+      else this.#running.set(name, count);
     }
   }
 }

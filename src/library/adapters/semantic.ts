@@ -4,8 +4,10 @@
  * answer. So an embedding that outlives its answer does no harm, and is deleted when a search finds it.
  */
 import { createHash } from 'node:crypto';
-import { Cache, type CachedOptions, type CacheStats, checkOptions, tellCaller } from '../embed/cache.js';
+import { Cache, type CacheStats } from '../embed/cache.js';
+import { report, tellCaller } from '../embed/cache-backend.js';
 import { messageOf } from '../embed/cache-errors.js';
+import { type CachedOptions, checkOptions, type Load, type Serializer } from '../embed/cache-options.js';
 import { EntryReader, tagList } from '../embed/cache-reads.js';
 import type { ClientSource } from './client.js';
 import { type Embedding, EmbeddingIndex, type IndexOptions, type Neighbour } from './embedding-index.js';
@@ -14,6 +16,8 @@ import { Guard, type GuardOptions } from './guard.js';
 export interface SemanticCacheOptions extends IndexOptions, GuardOptions {
   /** How far a stored embedding may be from the caller's. */
   readonly distance: number;
+  /** As for `createCache`. */
+  readonly serializer?: Serializer | undefined;
 }
 
 export interface Neighbourhood {
@@ -48,7 +52,7 @@ interface Question {
 const LEASE_MS = 120_000;
 /** The most embeddings that one search returns. */
 const PAGE_MAX = 100;
-const OPTIONS = ['name', 'dimensions', 'distance', 'metric', 'timeout', 'invalidationTimeout', 'onError'];
+const OPTIONS = ['name', 'dimensions', 'distance', 'metric', 'serializer', 'timeout', 'invalidationTimeout', 'onError'];
 
 const digestOf = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex').slice(0, 32);
 
@@ -69,6 +73,7 @@ export class SemanticCache {
   readonly #answers: Cache;
   readonly #reader = new EntryReader((words) => this.#guard.send(words));
   readonly #distance: number;
+  readonly #serializer: Serializer;
   /** The hits that a search has found. `#answers` counts the others. */
   #nearHits = 0;
 
@@ -79,20 +84,21 @@ export class SemanticCache {
     this.#distance = checkedDistance(options.distance);
     this.#guard = new Guard(client, options);
     this.#index = new EmbeddingIndex(this.#guard, options);
-    this.#answers = new Cache(this.#guard);
+    this.#serializer = options.serializer ?? JSON;
+    this.#answers = new Cache(this.#guard, this.#serializer);
   }
 
   /**
-   * Returns the answer of the scope's nearest embedding within the distance, or else loads one and stores it as JSON. Of
-   * all callers that miss with equal embeddings, only one calls `load`. If the server is unavailable, each caller loads.
+   * Returns the answer of the scope's nearest embedding within the distance, or else loads one and stores it. Of all
+   * callers that miss with equal embeddings, only one calls `load`. If the server is unavailable, each caller loads.
    */
-  async cached<T>(embedding: Embedding, options: SemanticCachedOptions, load: () => T | Promise<T>): Promise<T> {
+  async cached<T>(embedding: Embedding, options: SemanticCachedOptions, load: Load<T>): Promise<T> {
     const question = this.#questionOf(embedding, options);
     const tags = [this.#tagOf(question.scope), ...tagList(options.tags ?? [])];
     const forAnswer = { ...options, tags, stale: 0, lease: options.lease ?? LEASE_MS };
     checkOptions(forAnswer);
     options.signal?.throwIfAborted();
-    const match = await this.#nearest<T>(question, tags).catch((error) => this.#tolerate(error, options));
+    const match = await this.#nearest<T>(question, tags, options).catch((error) => this.#tolerate(error, options));
     if (match !== undefined) {
       this.#nearHits++;
       return match.value;
@@ -120,7 +126,7 @@ export class SemanticCache {
     options: Neighbourhood & Pick<CachedOptions, 'tags'>,
   ): Promise<SemanticMatch<T> | undefined> {
     const question = this.#questionOf(embedding, options);
-    return this.#nearest<T>(question, tagList(options.tags ?? [])).catch((error) => this.#tolerate(error, {}));
+    return this.#nearest<T>(question, tagList(options.tags ?? []), {}).catch((error) => this.#tolerate(error, {}));
   }
 
   /** Deletes all answers within the distance, and returns their number. Rejects if the server is unavailable. */
@@ -178,25 +184,34 @@ export class SemanticCache {
   }
 
   /** The nearest embedding usually has the answer. Those after it are read in ever longer pages. */
-  async #nearest<T>(question: Question, tags: readonly string[]): Promise<SemanticMatch<T> | undefined> {
+  async #nearest<T>(
+    question: Question,
+    tags: readonly string[],
+    options: CachedOptions,
+  ): Promise<SemanticMatch<T> | undefined> {
     for (let limit = 1, offset = 0; ; limit = Math.min(10 * limit, PAGE_MAX)) {
       const page = await this.#index.near(question, limit, offset);
-      const answers = await Promise.all(page.map((neighbour) => this.#answerOf(neighbour, tags)));
+      const answers = await Promise.all(page.map((neighbour) => this.#answerOf<T>(neighbour, tags, options)));
       const match = answers.find((answer) => typeof answer === 'object');
-      if (match !== undefined) return { value: JSON.parse(match.text), distance: match.distance };
+      if (match !== undefined) return match;
       if (page.length < limit) return undefined;
       offset += answers.filter((answer) => answer === 'skipped').length;
     }
   }
 
-  async #answerOf(
+  async #answerOf<T>(
     { id, distance }: Neighbour,
     tags: readonly string[],
-  ): Promise<{ text: string; distance: number } | 'skipped' | 'removed'> {
+    options: CachedOptions,
+  ): Promise<SemanticMatch<T> | 'skipped' | 'removed'> {
     const key = this.#keyOf(id);
     // A search counts as no access, so the embedding of a popular answer would be evicted early.
     const [[state, text]] = await Promise.all([this.#reader.read(key, tags), this.#index.touch(id)]);
-    if (state === 'fresh') return { text: text as string, distance };
+    try {
+      if (state === 'fresh') return { value: this.#serializer.parse(text as string) as T, distance };
+    } catch (error) {
+      report(this.#guard, error, options);
+    }
     // An answer that only lacks a tag still serves other callers.
     if (state !== 'miss' || Number(await this.#guard.send(['EXISTS', key])) !== 0) return 'skipped';
     // The user may have no right to write. The guard reports that.
@@ -208,8 +223,6 @@ export class SemanticCache {
 
   #tolerate(error: unknown, options: CachedOptions): undefined {
     if (!this.#guard.isTolerable(error)) throw error;
-    // The guard has reported all errors but that of a text that is not JSON.
-    if (error instanceof SyntaxError && options.onError === undefined) this.#guard.report(error);
     tellCaller(this.#guard, error, options);
     return undefined;
   }

@@ -11,7 +11,27 @@ export const replyOf = (error: unknown): string => /(?<=^|: )(ERR|(?!E)[A-Z]{3,}
 /** Whether the server has sent the error, and not the client. */
 export const isReply = (error: unknown): boolean => replyOf(error) !== '';
 
+/** Whether the user may not run the command at all, whatever its keys. */
+export const isForbidden = (error: unknown): boolean => /^NOPERM .* to run the /.test(replyOf(error));
+
+/** How the errors about a call's arguments begin. Any other `ERR` may come from a proxy, a failed shard or a test. */
+const MISTAKES = [
+  'a server may have at most',
+  'a tag can have at most',
+  'each tag must have been named',
+  'invalid expire time',
+  'Protocol error',
+  'search indexes exist only',
+  'string exceeds',
+  'syntax error',
+  'The ID specified in XADD',
+  'the period must be',
+  'too many tags',
+  'unknown command',
+  'value is not an integer',
+  'wrong number of arguments',
+];
+const MISTAKE = new RegExp(`^(WRONGTYPE|ERR (${MISTAKES.join('|')}|.*leaderless database))`);
+
 /** Whether the same command would fail on a healthy server too. */
-export function isMistake(error: unknown): boolean {
-  return error instanceof Mistake || /^(WRONGTYPE|ERR (?!shard \d|max number of clients))/.test(replyOf(error));
-}
+export const isMistake = (error: unknown): boolean => error instanceof Mistake || MISTAKE.test(replyOf(error));

@@ -3,7 +3,7 @@
  * passed it by. Below feature level 9 the server has no STRICT, and the tags are compared here.
  */
 import type { Entry } from '../../base/leases.js';
-import { replyOf } from './cache-errors.js';
+import { isForbidden, replyOf } from './cache-errors.js';
 
 /** Resolves to the reply, with strings as text. */
 export type Send = (words: readonly string[]) => Promise<unknown>;
@@ -14,20 +14,38 @@ const LACKS_STRICT = /^ERR (wrong number of arguments|value is not an integer)/;
 /** The level can rise on a live connection, so STRICT is tried again after this many reads. */
 const PLAIN_READS = 1000;
 
-const hasAll = (own: Tags, tags: Tags): boolean => tags.every((tag) => own.includes(String(tag)));
+export const hasAll = (own: Tags, tags: Tags): boolean => tags.every((tag) => own.includes(String(tag)));
 
-/** Untyped callers also give one tag or a Set. Spreading a string would make a tag of each letter. */
-export const tagList = (tags: string | Tags): string[] =>
-  typeof tags === 'string' || typeof tags === 'number' ? [`${tags}`] : [...tags];
+const isWord = (name: unknown): name is string => typeof name === 'string' || Buffer.isBuffer(name);
+
+/**
+ * Converts a key or a tag as ioredis does. Untyped callers also give numbers and objects such as ids. node-redis refuses
+ * those with an error that looks like an outage.
+ */
+export const wordOf = (name: unknown): string => (isWord(name) ? name : String(name ?? ''));
+
+/** Untyped callers also give one tag, a Set or nested arrays. Spreading a string would make a tag of each letter. */
+export function givenTags(tags: string | Tags): readonly unknown[] {
+  if (tags === undefined || tags === null) throw new TypeError(`expected tags, but got ${tags}`);
+  const isOne = isWord(tags) || typeof tags !== 'object' || !(Symbol.iterator in tags);
+  return isOne ? [tags] : [...tags].flat();
+}
+
+const isNoWord = (name: unknown): boolean => !isWord(name);
+
+export function tagList(tags: string | Tags): Tags {
+  return Array.isArray(tags) && tags.findIndex(isNoWord) < 0 ? tags : givenTags(tags).map(wordOf);
+}
 
 export class EntryReader {
   readonly #send: (words: readonly string[]) => Promise<Entry<string>>;
-  readonly #tagsOf: (key: string) => Promise<Tags>;
+  readonly #sendOptional: Send;
   #plainReadsLeft = 0;
 
-  constructor(send: Send) {
+  /** `sendOptional` is described in adapters/guard.ts. */
+  constructor(send: Send, sendOptional: Send = send) {
     this.#send = send as (words: readonly string[]) => Promise<Entry<string>>;
-    this.#tagsOf = (key) => send(['CACHE.TAGS', key]) as Promise<Tags>;
+    this.#sendOptional = sendOptional;
   }
 
   read(key: string, tags: Tags): Promise<Entry<string>> {
@@ -49,7 +67,7 @@ export class EntryReader {
       this.#fallBack(error);
     }
     const hasValue = tags.length !== 0 && (await this.#send(['CACHE.GET', key]))[1] !== null;
-    if (hasValue && !hasAll(await this.#tagsOf(key), tags)) await this.#send(['UNLINK', key]);
+    if (hasValue && !(await this.#hasTags(key, tags))) await this.#send(['UNLINK', key]);
     return this.#checked(['CACHE.LEASE', key, `${leaseMs}`, ...tags], key, tags);
   }
 
@@ -58,10 +76,18 @@ export class EntryReader {
     this.#plainReadsLeft = PLAIN_READS;
   }
 
+  /** A user who may not read a value's tags gets it unchecked, as from the releases without strict reads. */
+  #hasTags(key: string, tags: Tags): Promise<boolean> {
+    return this.#sendOptional(['CACHE.TAGS', key]).then(
+      (own) => hasAll(own as Tags, tags),
+      (error: unknown) => isForbidden(error) || Promise.reject(error),
+    );
+  }
+
   /** The tags are read first, because a lease adds its own to those of a stale value. */
   async #checked(words: readonly string[], key: string, tags: Tags): Promise<Entry<string>> {
     if (tags.length === 0) return this.#send(words);
-    const [own, entry] = await Promise.all([this.#tagsOf(key), this.#send(words)]);
-    return entry[1] === null || hasAll(own, tags) ? entry : ['miss', null, entry[2]];
+    const [hasTags, entry] = await Promise.all([this.#hasTags(key, tags), this.#send(words)]);
+    return entry[1] === null || hasTags ? entry : ['miss', null, entry[2]];
   }
 }

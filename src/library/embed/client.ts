@@ -1,7 +1,9 @@
 /** The client of an embedded server. This file has its transactions, locks and cached loads; it inherits the methods of single commands. */
 import type { Reply } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
-import { Cache, type CachedOptions, directBackend, type InvalidateOptions } from './cache.js';
+import { Cache } from './cache.js';
+import { directBackend } from './cache-backend.js';
+import type { CachedOptions, InvalidateOptions, Load } from './cache-options.js';
 import type { Caller } from './connection.js';
 import { KeyMethods } from './key-methods.js';
 import { Lock, type LockOptions } from './lock.js';
@@ -37,7 +39,7 @@ export class Client extends KeyMethods {
   }
 
   /** The key's value, as JSON, or else that of `load`, which only one caller runs. See docs/guide/caching.md. */
-  cached<T>(key: string, options: CachedOptions, load: () => T | Promise<T>): Promise<T> {
+  cached<T>(key: string, options: CachedOptions, load: Load<T>): Promise<T> {
     return this.#cache.cached(key, options, load);
   }
 

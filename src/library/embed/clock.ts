@@ -2,6 +2,7 @@
 import type { Server } from '../../lifecycle/server.js';
 import type { Clock } from './controls.js';
 import { msOf, type Span } from './span.js';
+import { testChanges } from './test-changes.js';
 import { hasTestFileEnded } from './test-runner.js';
 
 /** How often a followed clock is read while no request reads it, in real milliseconds. */
@@ -19,7 +20,7 @@ export class ServerTime {
     now: () => this.#now(),
     advance: (span: Span) => {
       const ms = msOf(span);
-      this.#change(() => this.#server.clock.advance(ms));
+      this.#change(() => this.#advance(ms));
     },
     set: (time: Date | number) => {
       const ms = timeOf(time);
@@ -53,12 +54,20 @@ export class ServerTime {
   /** Stops following. */
   stop(): void {
     clearInterval(this.#timer);
+    testChanges.followers.delete(this.#catchUp);
     this.#server.clock.beforeFrozenRead = undefined;
   }
 
+  /** Reading catches up with a followed clock. */
+  readonly #catchUp = (): void => void this.#server.clock.waitTime();
+
+  #advance(ms: number): void {
+    this.#server.clock.advance(ms);
+    testChanges.skippedMs += ms;
+  }
+
   #change(change: () => void): void {
-    // Reading catches up with a followed clock.
-    this.#server.clock.waitTime();
+    this.#catchUp();
     this.stop();
     this.#isChanged = true;
     this.#server.changeClock(change);
@@ -67,7 +76,7 @@ export class ServerTime {
   /** Forwards, time passes. Backwards, only the date changes. */
   #move(ms: number): void {
     const { clock } = this.#server;
-    if (ms > 0) clock.advance(ms);
+    if (ms > 0) this.#advance(ms);
     else clock.setBack(clock.back() - ms);
   }
 
@@ -76,7 +85,7 @@ export class ServerTime {
     const { clock } = this.#server;
     const undone = Math.min(ms, clock.back());
     clock.setBack(clock.back() - undone);
-    clock.advance(ms - undone);
+    this.#advance(ms - undone);
   }
 
   #follow(): void {
@@ -98,9 +107,10 @@ export class ServerTime {
       followed = date;
       time += ms;
     };
+    testChanges.followers.add(this.#catchUp);
     let checked = time;
     this.#timer = setInterval(() => {
-      clock.waitTime();
+      this.#catchUp();
       if (time !== checked) this.#server.checkTimeouts();
       checked = time;
     }, FOLLOW_MS).unref();

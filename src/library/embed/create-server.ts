@@ -15,6 +15,7 @@ import { faultsOf } from './faults.js';
 import { KeepAlive } from './keep-alive.js';
 import { MemorySnapshot } from './snapshot.js';
 import type { StartedNode } from './start-node.js';
+import { testChanges } from './test-changes.js';
 import { Transport } from './transport.js';
 
 /**
@@ -221,6 +222,7 @@ export class Embedded implements EmbeddedServer {
   async restore(snapshot: Snapshot): Promise<void> {
     if (!(snapshot instanceof MemorySnapshot)) throw new TypeError('restore takes what snapshot has resolved to');
     await this.#withOwnClient((client) => snapshot.restore(client));
+    testChanges.restores++;
   }
 
   async #withOwnClient<T>(use: (client: InProcessClient) => Promise<T>): Promise<T> {

@@ -25,3 +25,5 @@ exports.nextUseCacheHandler = () => ({
 exports.createCache = unsupported;
 exports.createSemanticCache = unsupported;
 exports.KeyvStore = unsupported;
+exports.withOptions = unsupported;
+exports.typedSerializer = { stringify: unsupported, parse: unsupported };

@@ -1,6 +1,7 @@
 /**
- * No old value survives an invalidation, in `cached`, its local cache and Keyv. Each tag stands for a row of a database,
- * whose version is raised before the tag is invalidated. A read must return at least the version that it is owed:
+ * No old value survives an invalidation, in the cache object, its local cache and Keyv. Each tag stands for a row of a
+ * database, whose version is raised before the tag is invalidated, or its key is set or deleted. A read must return at
+ * least the version that it is owed:
  *
  * - that of every invalidation that was confirmed before it began;
  * - that of its own adapter's failed ones too;
@@ -9,11 +10,13 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Cluster, Redis } from 'ioredis';
+import { Cluster as Cluster5 } from 'ioredis5';
 import { Keyv } from 'keyv';
-import { createCache, KeyvStore } from 'ringshard/cache';
+import { createCluster } from 'redis';
+import { createCluster as createCluster5 } from 'redis5';
+import { type Cache, createCache, KeyvStore, type RedisClient, withOptions } from 'ringshard/cache';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { clusterAt, ioredisAt, keepLocally, PATIENT, proxyTo } from '../../support/adapters.js';
+import { clusterAt, HOST, ioredisAt, keepLocally, PATIENT, proxyTo } from '../../support/adapters.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { freePort } from '../../support/free-port.js';
@@ -23,10 +26,12 @@ import { ifThorough, SEED } from '../../support/seed.js';
 import { useServers } from '../../support/servers.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
-type Client = Redis | Cluster;
+/** It can send what another process would. */
+type Foreign = { call(...words: string[]): Promise<unknown> };
 
 const OPTIONS = { timeout: 300, invalidationTimeout: 600, onError() {} };
 const LOCAL_DELAY_MS = 1000;
+const LONG = { timeout: 240_000 };
 const BINS = [0, 1, 2, 3].map(tagIn);
 
 class Row {
@@ -46,7 +51,7 @@ class Row {
 
 class Workload {
   readonly oldReads: string[] = [];
-  readonly counts = { confirmed: 0, failed: 0, foreign: 0, keyvHits: 0 };
+  readonly counts = { confirmed: 0, failed: 0, foreign: 0, keyvHits: 0, written: 0 };
   readonly #random = new Random(SEED);
   readonly #rows = ['a', 'b', 'c'].map((tag) => new Row(tag));
   /** Only another process invalidates it, so that nothing but tracking keeps the local caches right. */
@@ -56,12 +61,15 @@ class Workload {
   readonly #loops: Promise<unknown>;
   #isRunning = true;
 
-  constructor(clients: readonly Client[]) {
+  constructor(clients: readonly RedisClient[], foreigners: readonly Foreign[]) {
     this.#remote = clients.map((client) => createCache(client, OPTIONS));
     this.#local = clients.map((client) => createCache(client, { ...OPTIONS, local: { maxBytes: 8000 } }));
     const steps = [
       () => this.#invalidate(),
-      () => this.#invalidateElsewhere(this.#random.pick(clients)),
+      () => this.#invalidateElsewhere(this.#random.pick(foreigners)),
+      ...[this.#remote.at(-1), this.#local.at(-1), this.#local[0]].flatMap((cache, i) =>
+        this.#writerAndReader(cache as Cache, `written${i}`),
+      ),
       ...Array.from({ length: 6 }, () => () => this.#read()),
       ...clients.map((client, i) => this.#keyvUser(client, `keyv${i}`)),
     ];
@@ -89,6 +97,7 @@ class Workload {
     const sample = () => [
       this.counts.confirmed,
       this.counts.keyvHits,
+      this.counts.written,
       ...this.#remote.map((cache) => cache.stats().hits),
       ...this.#local.map((cache) => cache.stats().localHits),
     ];
@@ -104,20 +113,56 @@ class Workload {
   async #read(): Promise<void> {
     const random = this.#random;
     const [cache, row] = [random.pick(this.#caches), random.pick([...this.#rows, this.#foreignRow])];
-    const key = random.pick(BINS) + row.tag;
+    const isTagAdded = random.chance(0.3);
+    const key = random.pick(BINS) + row.tag + (isTagAdded ? random.below(10) : '');
     // An earlier release of the caller, which does not know of the tag, is owed nothing.
-    const tags = random.chance(0.1) ? [] : [row.tag];
+    const tags = isTagAdded || random.chance(0.1) ? [] : [row.tag];
     const load = async () => {
-      const { version } = row;
-      await sleep(random.below(6));
-      return version;
+      const version = await this.#versionOf(row);
+      return isTagAdded ? withOptions(version, { tags: [row.tag] }) : version;
     };
     // Enough for a load, a hit at the server and a local one.
     for (let i = 0; i < 3; i++) {
       const owed = row.owed.get(cache) ?? 0;
-      const value = await cache.cached(key, { tags, lease: 1000 }, load);
-      if (tags.length !== 0 && value < owed) this.oldReads.push(`${key} is ${value}, after ${owed}`);
+      const value = await (i === 1 ? cache.get<number>(key, { tags }) : cache.cached(key, { tags, lease: 1000 }, load));
+      if (isTagAdded || tags.length !== 0) this.#check(key, value, owed);
     }
+  }
+
+  async #versionOf({ version }: Row): Promise<number> {
+    await sleep(this.#random.below(6));
+    return version;
+  }
+
+  #check(key: string, value: number | undefined, owed: number): void {
+    if (value !== undefined && value < owed) this.oldReads.push(`${key} is ${value}, after ${owed}`);
+  }
+
+  /** A `set` that has failed may land late. So from then on, only its own cache is owed anything for that key. */
+  #writerAndReader(writer: Cache, name: string): (() => Promise<void>)[] {
+    const random = this.#random;
+    let [row, creditors, keys] = [new Row(name), this.#caches, 0];
+    const write = async () => {
+      if (row.version === 20) [row, creditors] = [new Row(`${random.pick(BINS)}${name}:${++keys}`), this.#caches];
+      const [version, isSet] = [++row.version, random.chance(0.5)];
+      const done = isSet ? writer.set(row.tag, version) : writer.delete(row.tag).then(() => true);
+      const isConfirmed = await done.catch(() => false);
+      if (isSet && !isConfirmed) creditors = [writer];
+      row.owe(isConfirmed ? creditors : [writer], version);
+      if (isConfirmed) this.counts.written++;
+      await sleep(random.below(60));
+    };
+    const read = async () => {
+      const [cache, meant] = [random.pick([writer, ...creditors]), row];
+      for (let i = 0; i < 3; i++) {
+        const owed = meant.owed.get(cache) ?? 0;
+        const value = await (i === 0
+          ? cache.cached(meant.tag, { lease: 1000 }, () => this.#versionOf(meant))
+          : cache.get<number>(meant.tag));
+        if (cache === writer || (meant === row && creditors.includes(cache))) this.#check(meant.tag, value, owed);
+      }
+    };
+    return [write, read];
   }
 
   async #invalidate(): Promise<void> {
@@ -132,7 +177,7 @@ class Workload {
     await sleep(this.#random.below(60));
   }
 
-  async #invalidateElsewhere(client: Client): Promise<void> {
+  async #invalidateElsewhere(client: Foreign): Promise<void> {
     const row = this.#foreignRow;
     const version = ++row.version;
     if (!(await client.call('CACHE.INVALIDATE', row.tag).catch(() => false))) return;
@@ -144,7 +189,7 @@ class Workload {
   }
 
   /** Keyv has no leases, so a namespace has one user. It reads its last write or nothing, whatever has failed. */
-  #keyvUser(client: Client, namespace: string): () => Promise<void> {
+  #keyvUser(client: RedisClient, namespace: string): () => Promise<void> {
     const store = new KeyvStore(client, { ...OPTIONS, tags: (key) => [namespace + key] });
     const [keyv, model] = [new Keyv({ store, namespace }), new Map<string, number>()];
     let version = 0;
@@ -168,8 +213,13 @@ class Workload {
   }
 }
 
-async function check(clients: readonly Client[], disturb: (workload: Workload) => Promise<void>): Promise<void> {
-  const workload = new Workload(clients);
+async function check(
+  clients: readonly RedisClient[],
+  disturb: (workload: Workload) => Promise<void>,
+  foreigners = clients as readonly Foreign[],
+): Promise<void> {
+  await foreigners[0]?.call('FLUSHALL');
+  const workload = new Workload(clients, foreigners);
   await workload.progress();
   await disturb(workload);
   await workload.progress();
@@ -177,7 +227,7 @@ async function check(clients: readonly Client[], disturb: (workload: Workload) =
   expect(workload.oldReads, `SEED=${SEED} npx vitest run test/integration/adapters/invalidation`).toEqual([]);
 }
 
-const clientsOf = (nodes: readonly ClusterNode[]): Client[] => [
+const clientsOf = (nodes: readonly ClusterNode[]): RedisClient[] => [
   ...nodes.map(({ ports }) => ioredisAt(ports.client)),
   clusterAt(
     nodes.map(({ ports }) => ports.client),
@@ -230,6 +280,33 @@ describe('three replicas', () => {
       await cluster().heal();
     });
   });
+
+  it.each(['kill', 'stop'] as const)(
+    'with cluster clients whose master does not come back (%s)',
+    LONG,
+    async (fault) => {
+      const leader = await cluster().leader();
+      const addresses = cluster().nodes.map(({ ports }) => ({ host: HOST, port: ports.client }));
+      const ofIoredis5 = new Cluster5(addresses).on('error', () => {});
+      const ofNodeRedis = [createCluster, createCluster5].map((create) =>
+        create({ rootNodes: addresses.map((socket) => ({ socket })) }).on('error', () => {}),
+      );
+      onTestFinished(() => {
+        ofIoredis5.disconnect();
+        for (const client of ofNodeRedis) client.destroy();
+      });
+      await Promise.all(ofNodeRedis.map((client) => client.connect()));
+      const clients = [clusterAt(addresses.map(({ port }) => port)), ofIoredis5, ...ofNodeRedis];
+      const follower = ioredisAt((cluster().others(leader.id)[0] as ClusterNode).ports.client);
+      const disturb = async (workload: Workload) => {
+        await leader[fault]();
+        await workload.progress();
+        // What has waited on its connections now runs.
+        if (fault === 'stop') leader.resume();
+      };
+      await check(clients, disturb, [follower]);
+    },
+  );
 
   it('with a follower that is cut off', async () => {
     const leader = await cluster().leader();

@@ -1,9 +1,11 @@
 /** The local cache of `createCache` on one node. */
+import { execFile } from 'node:child_process';
 import { once } from 'node:events';
+import { promisify } from 'node:util';
 import { createClient } from 'redis';
 import { type CacheOptions, createCache, KeyvStore } from 'ringshard/cache';
-import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import { HOST, ioredisAt, keepLocally, PATIENT, proxyTo } from '../../support/adapters.js';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { CLIENTS, HOST, ioredisAt, keepLocally, PATIENT, proxyTo } from '../../support/adapters.js';
 import { useEmbeddedServer } from '../../support/embedded-server.js';
 import { useTls } from '../../support/tls.js';
 import { sleep, waitFor } from '../../support/wait.js';
@@ -127,13 +129,84 @@ it('stays within its size', async () => {
   expect(cache.stats()).toMatchObject({ localKeys: 0, localBytes: 0 });
 });
 
-it('follows its client to another database, and ends with it', async () => {
+describe.each(Object.entries(CLIENTS))('with %s', (_, open) => {
+  it('follows its client to another database', async () => {
+    const redis = await open(server().port);
+    const cache = createCache(redis, LOCAL);
+    await keepLocally(cache, 'k', {}, 0);
+    await redis.select(1);
+    expect(await cache.get('k')).toBeUndefined();
+    await keepLocally(cache, 'k', {}, 1);
+    expect(await cache.get('k')).toBe(1);
+  });
+
+  it('notices a change of the database while it connects', async () => {
+    const redis = await open(server().port);
+    await redis.set('k', '0');
+    const cache = createCache(redis, LOCAL);
+    const first = cache.get('k');
+    for (let i = 0; i < 50; i++) await Promise.resolve();
+    await Promise.all([first, redis.select(1)]);
+    await keepLocally(cache, 'other', {}, 1);
+    expect(await cache.get('k')).toBeUndefined();
+  });
+});
+
+it.each(['set', 'delete'] as const)("sees the process's own %s before the server's message", async (method) => {
+  const link = await proxyTo(server().port);
+  const cache = cacheAt(link.port);
+  await keepLocally(cache, 'k', {}, 'old');
+  link.hold();
+  await createCache(server().client(), PATIENT)[method]('k', 'new');
+  const value = cache.get('k');
+  link.clear();
+  expect(await value).toBe(method === 'set' ? 'new' : undefined);
+});
+
+describe('in a test', () => {
+  const changes = {
+    'clock.advance': () => server().clock.advance('20m'),
+    'clock.set': () => server().clock.set(server().clock.now() + 1_200_000),
+    'fake timers that the clock follows': () => vi.setSystemTime(Date.now() + 1_200_000),
+    reset: () => server().reset(),
+  };
+
+  it.each(Object.entries(changes))('follows %s at once', async (name, change) => {
+    if (name.startsWith('fake')) {
+      vi.useFakeTimers({ toFake: ['Date'] });
+      onTestFinished(() => void vi.useRealTimers());
+      server().clock.follow();
+    }
+    const link = await proxyTo(server().port);
+    const cache = cacheAt(link.port);
+    await keepLocally(cache, 'k', { ttl: '10m', stale: '1h' }, 'old');
+    link.hold();
+    const changed = change();
+    if (name === 'reset') await changed;
+    const value = cache.get('k');
+    link.clear();
+    expect(await value).toBeUndefined();
+  });
+});
+
+it('returns nothing after a suspend of the machine, which only the wall clock shows', async () => {
+  const program = `
+    const now = Date.now; let leadMs = 0; Date.now = () => now() + leadMs;
+    const redis = new (require('ioredis').Redis)(${server().port});
+    const cache = require('ringshard/cache').createCache(redis, { local: true, timeout: '1m' });
+    (async () => {
+      while (cache.stats().localHits === 0) await cache.cached('k', {}, () => 1);
+      leadMs = 5000;
+      await cache.get('k');
+      console.log(cache.stats().localHits);
+      redis.disconnect();
+    })();`;
+  expect((await promisify(execFile)(process.execPath, ['-e', program])).stdout).toBe('1\n');
+});
+
+it('ends with its client', async () => {
   const redis = ioredisAt(server().port);
-  const cache = createCache(redis, LOCAL);
-  await keepLocally(cache, 'k', {}, 0);
-  await redis.select(1);
-  await keepLocally(cache, 'k', {}, 1);
-  expect(await cache.cached('k', {}, () => 2)).toBe(1);
+  await keepLocally(createCache(redis, LOCAL), 'k', {}, 0);
   redis.disconnect();
   await once(redis, 'end');
   await waitFor(

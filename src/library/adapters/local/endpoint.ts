@@ -11,8 +11,8 @@ interface Credentials {
 }
 
 export interface Endpoint extends Credentials {
-  /** The client of the one connection that is imitated. */
-  readonly model: EventEmitter;
+  /** Called when the imitated client may talk to another server or database from then on. */
+  readonly watchers: Set<() => void>;
   readonly database: string;
   connect(): Socket;
 }
@@ -28,6 +28,7 @@ interface CredentialsProvider {
 }
 
 interface NodeRedis extends EventEmitter {
+  readonly _self?: NodeRedis;
   readonly options?: Credentials & {
     readonly socket?: { readonly tls?: boolean; readonly port?: number };
     readonly credentialsProvider?: CredentialsProvider;
@@ -38,6 +39,8 @@ interface Lender {
   execute(task: (client: object) => object): Promise<object>;
   _execute(isReadonly: boolean, task: (client: object) => object): Promise<object>;
 }
+
+const allWatchers = new WeakMap<NodeRedis, Set<() => void>>();
 
 /** Pools and sentinel clients of node-redis keep their options to themselves. */
 function plainClientOf(client: object): object | Promise<object> {
@@ -74,19 +77,45 @@ function connectAsNodeRedis({ options: { socket = {} } = {} }: NodeRedis): Socke
   return connect({ ...socket, port: socket.port ?? 6379 }, socket.tls);
 }
 
-/** Waits until the client is connected. */
-export async function endpointOf(client: object): Promise<Endpoint> {
+/**
+ * The listeners are never removed. The variants of a client of node-redis share their listeners, but not the count of
+ * them, so a removal can drop the application's too.
+ */
+function watchersOf(client: NodeRedis, isIoredis: boolean): Set<() => void> {
+  const base = client._self ?? client;
+  const known = allWatchers.get(base);
+  if (known !== undefined) return known;
+  const watchers = new Set<() => void>();
+  allWatchers.set(base, watchers);
+  const notify = (): void => {
+    for (const watcher of watchers) watcher();
+  };
+  for (const event of ['end', 'reconnecting', 'select']) client.on(event, notify);
+  // node-redis has no event `select`.
+  const apply = (select: () => unknown, self: unknown, args: unknown[]): unknown => {
+    notify();
+    return Reflect.apply(select, self, args);
+  };
+  if (!isIoredis)
+    for (const name of ['select', 'SELECT']) Reflect.set(base, name, new Proxy(Reflect.get(base, name), { apply }));
+  return watchers;
+}
+
+/** Waits until the client is connected. The endpoint is up to date when `use` is called, but not a microtask later. */
+export async function withEndpoint<T>(client: object, use: (endpoint: Endpoint) => Promise<T>): Promise<T> {
   const model = (await plainClientOf(client)) as Ioredis & NodeRedis;
   const isIoredis = 'connector' in model;
   if (!isIoredis && !Reflect.has(model, 'isPubSubActive'))
     throw new Mistake('the local cache is off, because it needs a client of ioredis or node-redis');
-  const [, database = '0'] = / db=(\d+)/.exec(String(await senderOf(model)(['CLIENT', 'INFO']))) ?? [];
-  const { username, password } = await credentialsOf(model);
-  return {
-    model,
-    database,
-    username,
-    password,
-    connect: () => (isIoredis ? connectAsIoredis : connectAsNodeRedis)(model),
-  };
+  const watchers = watchersOf(model, isIoredis);
+  const watcher = (): void => void watchers.delete(watcher);
+  watchers.add(watcher);
+  const asked = Promise.all([senderOf(model)(['CLIENT', 'INFO']), credentialsOf(model)]);
+  asked.catch(watcher);
+  const [info, { username, password }] = await asked;
+  const hasChanged = !watchers.delete(watcher);
+  if (hasChanged) return withEndpoint(client, use);
+  const [, database = '0'] = / db=(\d+)/.exec(String(info)) ?? [];
+  const connect = (): Socket => (isIoredis ? connectAsIoredis : connectAsNodeRedis)(model);
+  return use({ watchers, database, username, password, connect });
 }

@@ -5,18 +5,20 @@
 import { leaseClock } from '../../../base/system/suspends.js';
 import type { LocalValues } from '../../embed/cache.js';
 import { Mistake, messageOf } from '../../embed/cache-errors.js';
+import type { Serializer } from '../../embed/cache-options.js';
 import { positiveMs, type Span } from '../../embed/span.js';
+import { skippedMs, testChanges } from '../../embed/test-changes.js';
 import { type Connection, withoutPrefix } from '../client.js';
 import { idle } from '../deadlines.js';
 import type { Guard } from '../guard.js';
 import { clientOfNode, nodeOfKey } from '../nodes.js';
 import { ownInvalidations } from '../own-invalidations.js';
-import { endpointOf } from './endpoint.js';
+import { type Endpoint, withEndpoint } from './endpoint.js';
 import { Tracker } from './tracker.js';
 import { type Origin, Values } from './values.js';
 
 export interface LocalOptions {
-  /** The size of all values as JSON, with their keys and tags. Default: 32 MiB. */
+  /** The size of all values as text, with their keys and tags. Default: 32 MiB. */
   readonly maxBytes?: number;
   /** After this time a value is read again, which tells the server's eviction that it is in use. Default: 1 minute. */
   readonly maxAge?: Span;
@@ -46,12 +48,13 @@ export class LocalCache implements LocalValues {
   readonly #maxAgeMs: number;
   /** By node. Undefined until its address is known. */
   readonly #feeds = new Map<string, Feed | undefined>();
-  readonly #onOwnInvalidation = (tags: Iterable<string>): void => this.#values.dropTagged(tags);
+  readonly #onOwnInvalidation = (names: Iterable<string>): void => this.#values.dropNamed(names);
+  #restores = testChanges.restores;
 
-  constructor(guard: Guard, { maxBytes = MAX_BYTES, maxAge = MAX_AGE_MS }: LocalOptions) {
+  constructor(guard: Guard, serializer: Serializer, { maxBytes = MAX_BYTES, maxAge = MAX_AGE_MS }: LocalOptions) {
     if (!Number.isSafeInteger(maxBytes) || maxBytes < 1) throw new RangeError('maxBytes is a positive whole number');
     this.#guard = guard;
-    this.#values = new Values(maxBytes);
+    this.#values = new Values(maxBytes, serializer);
     this.#maxAgeMs = positiveMs(maxAge, 'maxAge');
   }
 
@@ -64,6 +67,8 @@ export class LocalCache implements LocalValues {
   }
 
   get(key: string, tags: Words): unknown {
+    if (this.#restores !== testChanges.restores) this.#values.clear();
+    this.#restores = testChanges.restores;
     return this.#guard.isAvailable ? this.#values.get(key, tags, leaseClock()) : undefined;
   }
 
@@ -77,14 +82,14 @@ export class LocalCache implements LocalValues {
     const [, key = '', , ...tags] = words.map(String);
     const feed = this.#feedOf(connection, key);
     // On the application's connection, a read stays behind an invalidation that was not awaited.
-    const mayKeep = feed?.tracker.isReady && !ownInvalidations.concern(tags) && !LONE_SURROGATE.test(key);
+    const mayKeep = feed?.tracker.isReady && !ownInvalidations.concern([key, ...tags]) && !LONE_SURROGATE.test(key);
     return (mayKeep && (await this.#readTracked(feed, connection.prefix, key, tags))) || connection.send(words);
   };
 
   /** Undefined after an error, with which the application's client knows what to do. */
   #readTracked(feed: Feed, prefix: string, key: string, named: Words): Promise<unknown> {
     const { lastEnded } = ownInvalidations;
-    const sentAt = leaseClock();
+    const [sentAt, skipped] = [leaseClock(), skippedMs()];
     feed.lastReadAt = sentAt;
     return new Promise((resolve) => {
       // The value may have more tags than this caller names.
@@ -95,9 +100,9 @@ export class LocalCache implements LocalValues {
       feed.tracker.send(['CACHE.GET', prefix + key, 'STRICT', ...named.map((tag) => prefix + tag)], (reply) => {
         if (!Array.isArray(reply)) return resolve(undefined);
         const [state, text, , freshMs] = reply as [string, string, null, number];
-        if (state === 'fresh' && tags !== undefined && !ownInvalidations.concern(tags, lastEnded)) {
+        if (state === 'fresh' && tags !== undefined && !ownInvalidations.concern([key, ...tags], lastEnded)) {
           if (feed.keys.size === 0) feed.trustedUntil = sentAt + TRUST_MS;
-          const freshUntil = sentAt + Math.min(freshMs < 0 ? Infinity : Number(freshMs), this.#maxAgeMs);
+          const freshUntil = sentAt + skipped + Math.min(freshMs < 0 ? Infinity : Number(freshMs), this.#maxAgeMs);
           this.#values.set(key, text, { origin: feed, tags, freshUntil });
         }
         resolve(reply);
@@ -117,7 +122,8 @@ export class LocalCache implements LocalValues {
   async #track(connection: Connection, node: string): Promise<void> {
     this.#feeds.set(node, undefined);
     try {
-      await this.#run(connection, node);
+      const client = await clientOfNode(connection.client, node);
+      await withEndpoint(client, (endpoint) => this.#run(connection, node, endpoint));
     } catch (cause) {
       if (cause instanceof Mistake) return this.#guard.report(cause);
       if (this.#guard.isAvailable && !connection.isClosed())
@@ -128,11 +134,10 @@ export class LocalCache implements LocalValues {
     if (this.#feeds.size === 0) ownInvalidations.listeners.delete(this.#onOwnInvalidation);
   }
 
-  async #run(connection: Connection, node: string): Promise<void> {
-    const endpoint = await endpointOf(await clientOfNode(connection.client, node));
+  #run(connection: Connection, node: string, endpoint: Endpoint): Promise<void> {
     const keys = new Set<string>();
     ownInvalidations.listeners.add(this.#onOwnInvalidation);
-    await new Promise<void>((resolve, reject) => {
+    return new Promise((resolve, reject) => {
       const tracker = new Tracker(endpoint, {
         invalidated: (names) => this.#values.drop(names === null ? keys : withoutPrefix(names, connection.prefix)),
         closed: (error) => {

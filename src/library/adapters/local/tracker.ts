@@ -18,9 +18,6 @@ export interface TrackerEvents {
 
 type OnReply = (reply: Reply | Error) => void;
 
-/** After these, the application's client may talk to another server or database. */
-const MODEL_EVENTS = ['end', 'reconnecting', 'select'];
-
 export class Tracker {
   isReady = false;
   readonly #socket: Socket;
@@ -28,7 +25,7 @@ export class Tracker {
   readonly #events: TrackerEvents;
   readonly #waiting = new Fifo<OnReply>();
   readonly #writer = new RequestWriter((bytes) => this.#socket.write(bytes));
-  readonly #onModelEvent = (): void => this.close();
+  readonly #onClientChange = (): void => this.close();
   #isFlushDue = false;
   #isClosed = false;
   #silentMs = 0;
@@ -52,7 +49,7 @@ export class Tracker {
         this.close(error as Error);
       }
     });
-    for (const event of MODEL_EVENTS) endpoint.model.on(event, this.#onModelEvent);
+    endpoint.watchers.add(this.#onClientChange);
     this.#greet(endpoint);
   }
 
@@ -93,7 +90,7 @@ export class Tracker {
     this.#isClosed = true;
     this.isReady = false;
     this.#socket.destroy();
-    for (const event of MODEL_EVENTS) this.#endpoint.model.off(event, this.#onModelEvent);
+    this.#endpoint.watchers.delete(this.#onClientChange);
     this.#events.closed(error);
     const ended = error ?? new Error('the connection has ended');
     while (this.#waiting.size !== 0) this.#waiting.shift()?.(ended);

@@ -1,5 +1,7 @@
 /** The values of a local cache: the most recently used that fit, found by key, by tag and by the node that sent them. */
 import { LRUCache } from 'lru-cache';
+import type { Serializer } from '../../embed/cache-options.js';
+import { skippedMs } from '../../embed/test-changes.js';
 
 /** All times are those of `leaseClock()`. */
 export interface Origin {
@@ -11,8 +13,9 @@ export interface Origin {
 export interface Kept {
   readonly origin: Origin;
   readonly tags: readonly string[];
+  /** It includes `skippedMs()`. */
   readonly freshUntil: number;
-  /** The JSON, until the first hit parses it. */
+  /** JSON is kept only until the first hit parses it. */
   text: string | undefined;
   value: unknown;
 }
@@ -36,8 +39,10 @@ function copyOf(value: unknown): unknown {
 export class Values {
   readonly #byKey: LRUCache<string, Kept>;
   readonly #byTag = new Map<string, Set<string>>();
+  readonly #serializer: Serializer;
 
-  constructor(maxBytes: number) {
+  constructor(maxBytes: number, serializer: Serializer) {
+    this.#serializer = serializer;
     this.#byKey = new LRUCache({ maxSize: maxBytes, dispose: (kept, key) => this.#unindex(key, kept) });
   }
 
@@ -51,11 +56,14 @@ export class Values {
 
   get(key: string, tags: readonly string[], now: number): unknown {
     const kept = this.#byKey.get(key);
-    if (kept === undefined || now >= kept.freshUntil || now >= kept.origin.trustedUntil) return undefined;
+    if (kept === undefined || now + skippedMs() >= kept.freshUntil || now >= kept.origin.trustedUntil) return undefined;
     for (const tag of tags) if (!kept.tags.includes(tag)) return undefined;
     if (kept.text !== undefined) {
       try {
-        kept.value = JSON.parse(kept.text);
+        const value = this.#serializer.parse(kept.text);
+        // Only the serializer knows how to copy its values.
+        if (this.#serializer !== JSON) return value;
+        kept.value = value;
       } catch {
         // The value stays undefined, so callers read the text from the server, and report it.
       }
@@ -79,8 +87,13 @@ export class Values {
     for (const key of keys) this.#byKey.delete(key);
   }
 
-  dropTagged(tags: Iterable<string>): void {
-    for (const tag of tags) this.drop(this.#byTag.get(tag) ?? []);
+  /** Each name may be a key or a tag. */
+  dropNamed(names: Iterable<string>): void {
+    for (const name of names) this.drop([name, ...(this.#byTag.get(name) ?? [])]);
+  }
+
+  clear(): void {
+    this.#byKey.clear();
   }
 
   #unindex(key: string, { origin, tags }: Kept): void {

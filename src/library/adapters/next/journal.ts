@@ -9,9 +9,11 @@
  * An id is `epoch-count`. The epoch is random and above any time, so XADD's `*` counts on from it without a clock.
  */
 import { randomInt, randomUUID } from 'node:crypto';
-import type { Send } from '../../embed/cache-reads.js';
+import { isForbidden } from '../../embed/cache-errors.js';
+import type { Guard } from '../guard.js';
 import { localNow, ServerClock } from './clock.js';
 import { type Freshness, type Revalidation, TagHistory } from './history.js';
+import { PAGE_ROWS, parseId, type Row, Rows } from './rows.js';
 
 export interface JournalRecord {
   readonly revalidations: readonly Revalidation[];
@@ -29,26 +31,17 @@ export interface JournalReader {
   missed(until: number): void;
 }
 
-type Row = readonly [id: string, fields: readonly [nonce: string, json: string]];
-
-export const RECORDS_MAX = 10_000;
-const PAGE_ROWS = 500;
 const EPOCHS_MAX = 100;
 /** Each read gets the last record again, so a longer one is followed by an empty one. */
 const LAST_RECORD_CHARS_MAX = 500;
 const EMPTY = { revalidations: [] };
 
-function parseId(id: string): [epoch: string, count: number] {
-  const dash = id.indexOf('-');
-  return [id.slice(0, dash), Number(id.slice(dash + 1))];
-}
-
 /** Its asynchronous methods must not overlap. */
 export class Journal {
   readonly clock = new ServerClock();
   reader: JournalReader | undefined;
-  readonly #send: Send;
-  readonly #key: string;
+  readonly #guard: Guard;
+  readonly #rows: Rows;
   #history = new TagHistory();
   /** The position of each epoch's count 0. There are several if processes have created the journal at the same time. */
   readonly #origins = new Map<string, number>();
@@ -59,9 +52,9 @@ export class Journal {
   #position = -1;
   #isFirstRead = true;
 
-  constructor(send: Send, key: string) {
-    this.#send = send;
-    this.#key = key;
+  constructor(guard: Guard, key: string) {
+    this.#guard = guard;
+    this.#rows = new Rows(guard, key);
   }
 
   get isOpen(): boolean {
@@ -82,7 +75,7 @@ export class Journal {
   /** Reads all new records, and creates the journal if it is missing. */
   async read(): Promise<void> {
     try {
-      let [rows] = await Promise.all([this.#page(), this.clock.adjust(() => this.#send(['TIME']))]);
+      let [rows] = await Promise.all([this.#page(), this.#adjustClock()]);
       for (;;) {
         if (this.#last !== undefined && rows[0]?.[1][0] !== this.#last[1][0]) this.#forget();
         if (this.#last === undefined) rows = await this.#open();
@@ -98,17 +91,29 @@ export class Journal {
 
   async append(record: Omit<JournalRecord, 'time'>): Promise<void> {
     const fields = this.#fieldsOf(record);
-    const words = ['XADD', this.#key, 'NOMKSTREAM', 'MAXLEN', '~', String(RECORDS_MAX), '*', ...fields];
-    if ((await this.#send(words)) === null) {
+    if (!(await this.#rows.append(fields))) {
       await this.read();
-      if ((await this.#send(words)) === null) throw new Error(`${this.#key} was evicted as soon as it was written`);
+      if (!(await this.#rows.append(fields))) throw this.#evictedError();
     }
     if (fields[1].length > LAST_RECORD_CHARS_MAX) await this.append(EMPTY);
   }
 
-  /** Expires all entries. A full server allows it. */
-  async drop(): Promise<void> {
-    await this.#send(['UNLINK', this.#key]);
+  /** Expires all entries. */
+  drop(): Promise<void> {
+    return this.#rows.drop();
+  }
+
+  /** A user who may not ask for the time keeps the application's. */
+  async #adjustClock(): Promise<void> {
+    try {
+      await this.clock.adjust(() => this.#guard.sendOptional(['TIME']));
+    } catch (error) {
+      if (!isForbidden(error)) throw error;
+    }
+  }
+
+  #evictedError(): Error {
+    return new Error(`${this.#rows.key} was evicted as soon as it was written`);
   }
 
   /** The nonce tells a record from one with its id that was written after a restore. */
@@ -117,7 +122,7 @@ export class Journal {
   }
 
   #page(): Promise<Row[]> {
-    return this.#send(['XRANGE', this.#key, this.#last?.[0] ?? '-', '+', 'COUNT', String(PAGE_ROWS)]) as Promise<Row[]>;
+    return this.#rows.page(this.#last?.[0]);
   }
 
   #forget(): void {
@@ -146,9 +151,9 @@ export class Journal {
 
   async #create(): Promise<Row[]> {
     const id = `${2 ** 52 + randomInt(2 ** 47)}-0`;
-    let failure: unknown = new Error(`${this.#key} was evicted as soon as it was written`);
+    let failure: unknown = this.#evictedError();
     // It fails if another process has just created the journal with a higher epoch.
-    await this.#send(['XADD', this.#key, id, ...this.#fieldsOf(EMPTY)]).catch((error) => {
+    await this.#rows.create([id, this.#fieldsOf(EMPTY)]).catch((error) => {
       failure = error;
     });
     const rows = await this.#page();

@@ -3,7 +3,8 @@
  * must outlive the journal. Hence each process remembers their revalidations, and writes back what the journal lacks.
  */
 import { AT_ONCE, type Freshness, freshnessAt, type Revalidation } from './history.js';
-import { type JournalReader, type JournalRecord, RECORDS_MAX } from './journal.js';
+import type { JournalReader, JournalRecord } from './journal.js';
+import { RECORDS_MAX } from './rows.js';
 
 export interface BuildFacts {
   readonly id: string;

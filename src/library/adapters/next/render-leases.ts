@@ -51,7 +51,11 @@ export class RenderLeases {
     if (this.#held.has(name)) return false;
     const key = this.#prefix + name;
     try {
-      const [state, , token] = (await this.#guard.send(['CACHE.LEASE', key, String(this.#leaseMs)])) as Entry<string>;
+      const [state, , token] = (await this.#guard.sendOptional([
+        'CACHE.LEASE',
+        key,
+        String(this.#leaseMs),
+      ])) as Entry<string>;
       if (token !== null) this.#hold(name, token, requestHeaders);
       else if (state === 'loading' && !this.#held.has(name)) await this.#wait(key);
       return state !== 'fresh';

@@ -65,7 +65,7 @@ export class NextStore {
   constructor(client: ClientSource, options: NextOptions) {
     const { prefix = 'next:', maxAge = MAX_AGE_MS, lease = LEASE_MS } = options;
     this.#guard = new Guard(client, options);
-    this.#journal = new Journal((words) => this.#guard.send(words), `${prefix}journal`);
+    this.#journal = new Journal(this.#guard, `${prefix}journal`);
     this.leases = new RenderLeases(this.#guard, `${prefix}lease:`, positiveMs(lease, 'lease'));
     this.#prefix = prefix;
     this.#maxAgeMs = msOf(maxAge);

@@ -122,6 +122,15 @@ describe('a read', () => {
   });
 });
 
+it('reports a forbidden optional command once, and tries it again after a minute', async () => {
+  const refusal = vi.fn(() => "NOPERM User app has no permissions to run the 'time' command");
+  const { client, guard, onError } = await setUp({ refusal });
+  for (let i = 0; i < 4; i++) expect(await stateAfter(31_000, guard.sendOptional(['TIME']))).toMatch(/^NOPERM/);
+  expect([refusal.mock.calls.length, onError.mock.calls.length]).toEqual([2, 1]);
+  client.refusal = () => undefined;
+  expect(await guard.sendOptional(['TIME'])).toBe(1);
+});
+
 describe('an invalidation', () => {
   it.each([{ isSilent: true }, { refusal: () => 'The client is offline' }])(
     'outlasts a slow connection: %o',
@@ -159,7 +168,7 @@ describe('an invalidation', () => {
     expect(client.executed).toEqual(['CACHE.INVALIDATE a', 'CACHE.STALE b', 'UNLINK c', 'CACHE.GET k']);
   });
 
-  it.each(['NOPERM not you', 'ERR too long'])('is not repeated after %s', async (text) => {
+  it.each(['NOPERM not you', 'ERR a tag can have at most 1000 bytes'])('is not repeated after %s', async (text) => {
     const { guard, onError } = await setUp({ refusal: () => text });
     await expect(guard.invalidate(['t'])).rejects.toThrow(text);
     expect([guard.isAvailable, onError.mock.calls.length]).toEqual([true, 1]);
@@ -194,6 +203,21 @@ describe('a write', () => {
     late?.();
     await pass(0);
     expect(client.executed.slice(-2)).toEqual(['CACHE.SET k v', 'UNLINK k']);
+  });
+
+  it('keeps its key from being read for as long as it may land', async () => {
+    const { client, guard, read } = await setUp({ isSilent: true });
+    await stateAfter(600, guard.replace(['CACHE.SET', 'k', 'v']));
+    const late = client.queue.shift();
+    client.resume();
+    await pass(1000);
+    expect([await guard.send(['CACHE.GET', 'other']), await stateAfter(0, read())]).toEqual([
+      1,
+      expect.stringMatching(/unanswered/),
+    ]);
+    late?.();
+    await pass(200);
+    expect(await read()).toBe(1);
   });
 
   it.each([undefined, 'OOM full'])('does not prolong an outage under steady traffic (%s)', async (text) => {
