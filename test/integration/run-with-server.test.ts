@@ -28,8 +28,26 @@ it('names the server to the command, passes its exit code on, and stops', async 
     process.exitCode = 7;`);
   const inherited = { REDIS_HOST: 'inherited' };
   const { code, output, errors } = await runProgram(['run', '--requirepass', 'p@ss/:', '--', ...command], inherited);
-  expect({ code, errors }).toEqual({ code: 7, errors: '' });
+  expect({ code, errors }).toEqual({ code: 7, errors: expect.stringContaining('replaced REDIS_HOST. ') });
   expect(output).toMatch(/^PONG 127\.0\.0\.1 p@ss\/: \d+\n$/);
+});
+
+it('names the variables that it replaces, and keeps those in RINGSHARD_KEEP', async () => {
+  const real = 'redis://app:secret@real.invalid';
+  const inherited = { QUEUE_URL: real, KEPT_URL: real, MEANT_URL: real, REDIS_URL: real, REDIS_PASSWORD: 'secret' };
+  const lists = { RINGSHARD_KEEP: 'KEPT_URL, REDIS_URL', RINGSHARD_REPLACE: 'MEANT_URL' };
+  const command = [
+    process.execPath,
+    '-p',
+    `Object.keys(process.env).filter((name) => process.env[name] === '${real}').sort().join()`,
+  ];
+  expect(await runProgram(['run', ...command], { ...inherited, ...lists })).toEqual({
+    code: 0,
+    output: 'KEPT_URL,REDIS_URL\n',
+    errors: expect.stringMatching(
+      /^ringshard run: replaced QUEUE_URL, REDIS_PASSWORD\. [^:\n]*RINGSHARD_KEEP[^:\n]*\n$/,
+    ),
+  });
 });
 
 it("gives Upstash's clients the same data", async () => {

@@ -6,7 +6,7 @@ import { mkdirSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
 import { ConfigError } from '../../config/index.js';
 import { createServer, type EmbeddedServer } from '../../library/embed/create-server.js';
-import { variablesOf } from '../../library/embed/variables.js';
+import { replacementNotice, variablesOf, withoutKept } from '../../library/embed/variables.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
 import { parseRunArguments, type RunArguments, SAVE_SECONDS } from './arguments.js';
 import { runChild } from './child.js';
@@ -17,7 +17,8 @@ const EXIT_NOT_FOUND = 127;
 const HELP = `Usage: ringshard run [options] -- <command> [arguments...]
 
 Start a server on free ports of 127.0.0.1, run the command with REDIS_URL and Upstash's variables set, and stop the
-server when the command ends. The command gets the signals, and gives the exit code.
+server when the command ends. The command gets the signals, and gives the exit code. Inherited variables that
+lead to a Redis server are replaced, unless RINGSHARD_KEEP lists them.
 
 Options:
   --dir <path>        keep the data there: it is saved every ${SAVE_SECONDS} seconds and at the end (default: keep nothing)
@@ -48,14 +49,15 @@ async function run({ options, command }: RunArguments): Promise<number> {
     ...(options.logfile === undefined && { onLog: (line: string) => process.stderr.write(line) }),
     onEnd: (_, reason = 'a client sent SHUTDOWN') => complain(`the server has stopped: ${reason}`),
   });
-  const code = await runChild(command, variablesOf(server, process.env, options.requirepass)).catch(
-    (error: NodeJS.ErrnoException) => {
-      const isMissing = error.code === 'ENOENT';
-      const reason = error.code === 'EACCES' ? 'permission denied' : error.message;
-      complain(`can't run '${command[0]}': ${isMissing ? 'command not found' : reason}`);
-      return isMissing ? EXIT_NOT_FOUND : EXIT_CANNOT_RUN;
-    },
-  );
+  const variables = withoutKept(variablesOf(server, process.env, options.requirepass), process.env);
+  const notice = replacementNotice(variables, process.env);
+  if (notice !== undefined) complain(notice);
+  const code = await runChild(command, variables).catch((error: NodeJS.ErrnoException) => {
+    const isMissing = error.code === 'ENOENT';
+    const reason = error.code === 'EACCES' ? 'permission denied' : error.message;
+    complain(`can't run '${command[0]}': ${isMissing ? 'command not found' : reason}`);
+    return isMissing ? EXIT_NOT_FOUND : EXIT_CANNOT_RUN;
+  });
   const isSaved = await close(server);
   return code === 0 && !isSaved ? EXIT_RUNTIME : code;
 }

@@ -13,8 +13,8 @@ import type { ReadFile } from './redis-conf.js';
 
 const PREFIX = 'RINGSHARD_';
 const FILE = '_FILE';
-/** Variables for clients and the load generator. The server ignores them. */
-const CLIENT_VARIABLES = /^RINGSHARD_(URL$|LOAD_)/;
+/** Variables for clients, tests and the load generator. The server ignores them. */
+const CLIENT_VARIABLES = /^RINGSHARD_((URL|KEEP|REPLACE)$|LOAD_)/;
 
 /**
  * Variables that Kubernetes puts into every container of a namespace that has a service called `ringshard` or

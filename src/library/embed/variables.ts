@@ -5,6 +5,8 @@ export type Reachable = Pick<EmbeddedServer, 'port' | 'url' | 'upstashUrl' | 'up
 
 /** Its group is the database. */
 const REDIS_URL = /^(?:redis|valkey)s?(?:\+\w+)?:\/\/[^/]*(\/\d+\b)?/;
+/** The parts of the address that clients have by default. Whoever starts a server for them means to replace that. */
+const DEFAULT_ADDRESS = /^(redis:\/\/)?(localhost|127\.0\.0\.1)(:6379)?(\/0?)?$|^6379$/;
 
 /**
  * Also returns new values for those of `inherited` that belong to another server. They are emptied rather than removed, so
@@ -37,4 +39,25 @@ export function variablesOf(server: Reachable, inherited: NodeJS.ProcessEnv, pas
     if (value !== undefined) variables[name] = value;
   }
   return variables;
+}
+
+/** The entries of `RINGSHARD_KEEP` or `RINGSHARD_REPLACE`. */
+export function entriesOf(list = ''): string[] {
+  return list.split(/[,\s]+/).filter(Boolean);
+}
+
+export function withoutKept(variables: Record<string, string>, inherited: NodeJS.ProcessEnv): Record<string, string> {
+  const kept = entriesOf(inherited.RINGSHARD_KEEP);
+  return Object.fromEntries(Object.entries(variables).filter(([name]) => !kept.includes(name)));
+}
+
+/** A line that names the inherited variables which lose their values, if any. It has no value, since those hold passwords. */
+export function replacementNotice(variables: Record<string, string>, inherited: NodeJS.ProcessEnv): string | undefined {
+  const meant = entriesOf(inherited.RINGSHARD_REPLACE);
+  const names = Object.keys(variables).filter((name) => {
+    const old = inherited[name];
+    return old && old !== variables[name] && !DEFAULT_ADDRESS.test(old) && !meant.includes(name);
+  });
+  if (names.length === 0 || meant.includes('*')) return undefined;
+  return `replaced ${names.join(', ')}. To keep a variable, list it in RINGSHARD_KEEP. To hide this line, list it in RINGSHARD_REPLACE.`;
 }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { variablesOf } from '../../../../src/library/embed/variables.js';
+import { readEnvironment } from '../../../../src/config/sources/environment.js';
+import { replacementNotice, variablesOf } from '../../../../src/library/embed/variables.js';
 
 const server = { port: 7, url: 'redis://127.0.0.1:7', upstashUrl: undefined, upstashToken: 'token' };
 
@@ -17,4 +18,18 @@ it.each([
   ['DATABASE_URL', 'postgres://real', undefined],
 ])('an inherited %s of %s becomes %j', (name, inherited, value) => {
   expect(variablesOf(server, { [name]: inherited })[name]).toBe(value);
+});
+
+it.each([
+  [{ REDIS_URL: 'redis://localhost:6380' }, true],
+  [{ QUEUE_URL: 'redis://localhost:6379/2' }, true],
+  [{ REDIS_URL: 'redis://localhost:6379', REDIS_HOST: 'localhost', REDIS_PORT: '6379' }, false],
+  [{ REDIS_URL: server.url, KV_URL: '' }, false],
+  [{ REDIS_URL: 'redis://real', RINGSHARD_REPLACE: '*' }, false],
+])('replacing %j is worth a line: %s', (inherited, isSaid) => {
+  expect(replacementNotice(variablesOf(server, inherited), inherited) !== undefined).toBe(isSaid);
+});
+
+it('a server that a test starts as a process ignores the lists of variables', () => {
+  expect(readEnvironment({ RINGSHARD_KEEP: 'REDIS_URL', RINGSHARD_REPLACE: '*' }, () => '')).toEqual([]);
 });
