@@ -110,6 +110,8 @@ export class Embedded implements EmbeddedServer {
   readonly #time: ServerTime;
   readonly clock: Clock;
   readonly faults: Faults;
+  /** Set where clients are redirected: waits for those that a fault has interrupted (testing/outage.ts). */
+  awaitClients: (() => Promise<void>) | undefined;
 
   constructor(node: StartedNode, isForTests: boolean) {
     this.#node = node;
@@ -182,6 +184,11 @@ export class Embedded implements EmbeddedServer {
     return this.#server.parts.clients.hasHadAny;
   }
 
+  /** The number of the application's connections so far. */
+  get arrivals(): number {
+    return this.#node.faults.arrivals;
+  }
+
   /** Leaves the running server to another `Embedded`. */
   release(): StartedNode {
     this.ended();
@@ -210,6 +217,11 @@ export class Embedded implements EmbeddedServer {
 
   /** Like `reset`, and then the server has these search indexes. */
   async resetWith(indexes: readonly Source[]): Promise<void> {
+    if (this.#node.faults.hasInterrupted && this.awaitClients !== undefined) {
+      await this.faults.clear();
+      await this.awaitClients();
+      this.#node.faults.hasInterrupted = false;
+    }
     await Promise.all([this.faults.clear(), this.restore(MemorySnapshot.withoutKeys(indexes))]);
     this.#time.reset();
   }

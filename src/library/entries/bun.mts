@@ -1,6 +1,6 @@
 /** `ringshard/bun`: the set-up module for Bun's test runner. */
-import { afterEach, beforeAll, beforeEach } from 'bun:test';
+import { afterAll, afterEach, beforeAll, beforeEach } from 'bun:test';
 import testing from './testing.js';
 
 export const { server } = testing;
-await testing.serveJest({ afterEach, beforeAll, beforeEach });
+await testing.serveJest({ afterAll, afterEach, beforeAll, beforeEach });

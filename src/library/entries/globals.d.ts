@@ -2,6 +2,7 @@
 type Testing = typeof import('../testing/index.js');
 type NextWrapper = typeof import('../adapters/next/wrapper.js');
 type Actual = <T>(path: string, load?: () => T) => T;
+type VitestSuites = Parameters<Testing['serveVitest']>[1];
 type JestHooks = Parameters<Testing['serveJest']>[0];
 
 declare module '*/testing.js' {
@@ -15,6 +16,7 @@ declare module '*/node-test.js' {
 }
 
 declare module 'bun:test' {
+  export const afterAll: JestHooks['afterAll'];
   export const afterEach: JestHooks['afterEach'];
   export const beforeAll: JestHooks['beforeAll'];
   export const beforeEach: JestHooks['beforeEach'];

@@ -5,7 +5,9 @@ import { currentScope } from './scope.js';
 
 /** The server to which drop-in and redirected clients connect for an address. The default is theirs, `localhost:6379`. */
 export function dropInServer(address?: AnyAddress): Promise<EmbeddedServer> {
-  const hosted = currentScope().hostedAt(addressOf(address));
+  const [scope, where] = [currentScope(), addressOf(address)];
+  const hosted = scope.hostedAt(where);
+  scope.surprises.mean(where);
   hosted.isHandedOut = true;
   return hosted.started;
 }

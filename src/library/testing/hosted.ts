@@ -1,7 +1,14 @@
 /** An embedded server that stands in for an address. Clients can use it before it has started. */
 
+import type { InProcessConnection } from '../../acceptor/clients/in-process/connection.js';
 import type { ByteString, Source } from '../../coordinator/search/definition.js';
 import type { Embedded } from '../embed/create-server.js';
+
+/** See scope.ts. */
+interface Owner {
+  isInTest(): boolean;
+  awaitClientsOf(hosted: Hosted): Promise<void>;
+}
 
 export class Hosted {
   /** Set once it has started. */
@@ -11,17 +18,22 @@ export class Hosted {
   readonly seeds: ((server: Embedded) => Promise<unknown>)[] = [];
   /** The search indexes that were created outside any test. An application creates them once, when it starts. */
   readonly indexes = new Map<ByteString, Source>();
+  /** The connections of its sockets (socket.ts). */
+  readonly connections: Set<InProcessConnection> = new Set();
+  /** How many sockets have tried to connect, even in vain. */
+  attempts = 0;
   /** The test has got hold of the server itself, with its clock and faults. */
   isHandedOut = false;
   #followsDate = false;
 
-  constructor(starting: Promise<Embedded>, isInTest: () => boolean) {
+  constructor(starting: Promise<Embedded>, owner: Owner) {
     this.started = starting.then((server) => {
       server.parts.indexes.onChange = (name, source) => {
-        if (isInTest()) return;
+        if (owner.isInTest()) return;
         if (source === undefined) this.indexes.delete(name);
         else this.indexes.set(name, source);
       };
+      server.awaitClients = () => owner.awaitClientsOf(this);
       this.server = server;
       return server;
     });
@@ -29,6 +41,11 @@ export class Hosted {
 
   get isUnused(): boolean {
     return !this.isHandedOut && !this.#followsDate && this.server?.hasHadClients === false;
+  }
+
+  /** Whether a socket has sent requests that have not run yet, other than a wait for keys. */
+  get isBusy(): boolean {
+    return [...this.connections].some(({ isBusy, client }) => isBusy && !client.connection.isAsleep);
   }
 
   /** Calls `use` at once if the server has started. Calls keep their order. */

@@ -40,7 +40,7 @@ class EmbeddedConnector {
   }
 
   connect(): Promise<DropInSocket> {
-    this.#socket = currentScope().open(this.address, this.address);
+    this.#socket = currentScope().openForDropIn(this.address);
     return Promise.resolve(this.#socket);
   }
 

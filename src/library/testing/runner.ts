@@ -1,11 +1,12 @@
 /** The set-up modules of the test runners: a server for a test file, redirected clients, and a reset before each test. */
 import { randomUUID } from 'node:crypto';
 import { Embedded, type EmbeddedServer, startServer } from '../embed/create-server.js';
-import { type Reachable, variablesOf } from '../embed/variables.js';
+import { type Reachable, replacementNotice, variablesOf, withoutKept } from '../embed/variables.js';
 import { addressOf } from './address.js';
 import { Hosted } from './hosted.js';
-import { spareNodes } from './redirect.js';
+import { sayOnce, spareNodes } from './redirect.js';
 import { currentScope } from './scope.js';
+import { aroundVitestTests, type SuiteApi } from './vitest-hooks.js';
 
 type Hook<Context = never> = (run: (context: Context) => unknown) => void;
 type Hooks<Name extends string, Context = never> = Readonly<Record<Name, Hook<Context>>>;
@@ -15,6 +16,23 @@ const EARLY_HOST = 'ringshard.invalid';
 const EARLY_UPSTASH_HOST = 'upstash.ringshard.invalid';
 /** The variables of the application's one server. Clients that use others are redirected, unless the test allows them. */
 const REPLACED = /^((REDIS|VALKEY)_?(UR[LI]|HOST|PORT|ADDR)|KV_\w+)$/;
+/** Shows that inherited variables are a set-up module's, as in a worker of Mocha. */
+const TOKEN_PREFIX = 'ringshard-test-';
+
+/** `prefix` is the path from `server` to the object whose methods are watched. */
+function watched<T extends object>(target: T, prefix: string): T {
+  return new Proxy(target, {
+    get(_, name): unknown {
+      const value: unknown = Reflect.get(target, name);
+      if (typeof value !== 'function') return value;
+      const apply = (_: unknown, __: unknown, args: unknown[]): unknown => {
+        currentScope().wrongServer.used(prefix + String(name));
+        return Reflect.apply(value, target, args);
+      };
+      return new Proxy(value, { apply });
+    },
+  });
+}
 
 /** Stands for the current file's server, because CommonJS cannot wait for it before it exports. */
 export const server = new Proxy({} as EmbeddedServer, {
@@ -22,8 +40,8 @@ export const server = new Proxy({} as EmbeddedServer, {
     const { own } = currentScope();
     if (own?.server !== undefined) {
       own.isHandedOut = true;
-      const value: unknown = Reflect.get(own.server, name);
-      return typeof value === 'function' ? value.bind(own.server) : value;
+      if (name === 'clock' || name === 'faults') return watched(own.server[name], `${name}.`);
+      return Reflect.get(watched(own.server, ''), name);
     }
     if (typeof name === 'symbol' || name === 'then') return undefined;
     throw new Error('the test server is not running: use it within a test or a hook');
@@ -34,9 +52,17 @@ export function redirectClients(): void {
   currentScope().redirect('always');
 }
 
-function setVariables(reachable: Reachable): void {
+function variablesFor(reachable: Reachable): Record<string, string> {
   const inherited = Object.entries(process.env).filter(([name]) => REPLACED.test(name));
-  Object.assign(process.env, variablesOf(reachable, Object.fromEntries(inherited)));
+  return withoutKept(variablesOf(reachable, Object.fromEntries(inherited)), process.env);
+}
+
+/** The inherited variables, but for those that the set-up module of an earlier file or a parent process has set. */
+function foreignVariables(): NodeJS.ProcessEnv {
+  const { KV_URL: url = '', KV_REST_API_URL: upstashUrl, KV_REST_API_TOKEN: upstashToken } = process.env;
+  if (!upstashToken?.startsWith(TOKEN_PREFIX) || !URL.canParse(url)) return process.env;
+  const own = variablesFor({ url, port: addressOf(url).port, upstashUrl, upstashToken });
+  return Object.fromEntries(Object.entries(process.env).filter(([name, value]) => own[name] !== value));
 }
 
 function takeSpare(): Embedded | undefined {
@@ -54,20 +80,23 @@ async function start(): Promise<void> {
   redirectClients();
   if (scope.own === undefined || scope.own.server?.isClosed === true) {
     const spare = takeSpare();
-    const [early, upstashToken] = [addressOf(EARLY_HOST), spare?.upstashToken ?? randomUUID()];
+    const [early, upstashToken] = [addressOf(EARLY_HOST), spare?.upstashToken ?? TOKEN_PREFIX + randomUUID()];
     // The `fetch` of happy-dom obeys CORS. A request still needs the token.
     const options = { upstashPort: 'any', upstashToken, httpCorsOrigins: '*' };
     scope.own = scope.host(
       early,
-      new Hosted(spare ? Promise.resolve(spare) : startServer(options, { isForTests: true }), () => scope.isInTest()),
+      new Hosted(spare ? Promise.resolve(spare) : startServer(options, { isForTests: true }), scope),
     );
     const url = `redis://${early.host}:${early.port}`;
-    setVariables({ url, port: early.port, upstashUrl: `http://${EARLY_UPSTASH_HOST}`, upstashToken });
+    const variables = variablesFor({ url, port: early.port, upstashUrl: `http://${EARLY_UPSTASH_HOST}`, upstashToken });
+    const notice = replacementNotice(variables, foreignVariables());
+    if (notice !== undefined) sayOnce(notice);
+    Object.assign(process.env, variables);
   }
   const started = await scope.own.started;
   scope.host(addressOf(started.url), scope.own);
   scope.localPorts.set(EARLY_HOST, started.port).set(EARLY_UPSTASH_HOST, addressOf(started.upstashUrl).port);
-  setVariables(started);
+  Object.assign(process.env, variablesFor(started));
 }
 
 /** Resets the servers before a test, unless that would take the data of a concurrent test or a parent. */
@@ -80,6 +109,7 @@ class Tests {
 
   constructor() {
     currentScope().isInTest = () => this.#isAnyRunning();
+    currentScope().surprises.hold();
   }
 
   #isAnyRunning(): boolean {
@@ -100,8 +130,10 @@ class Tests {
   }
 }
 
+const review = (): void => currentScope().review();
+
 /** Also for Bun. Their hooks do not learn which test they run for. */
-export function serveJest(hooks: Hooks<'beforeAll' | 'beforeEach' | 'afterEach'>): Promise<void> {
+export function serveJest(hooks: Hooks<'beforeAll' | 'beforeEach' | 'afterEach' | 'afterAll'>): Promise<void> {
   // After `jest.resetModules()` a test may load the module again, where no hook can be added.
   const { own } = currentScope();
   if (own !== undefined) return own.started.then(() => {});
@@ -112,33 +144,43 @@ export function serveJest(hooks: Hooks<'beforeAll' | 'beforeEach' | 'afterEach'>
   hooks.afterEach(() => {
     if (running !== 0) tests.end(running--);
   });
+  hooks.afterAll(review);
   return tests.ready;
 }
 
-interface VitestContext {
-  readonly task: { readonly result?: { readonly state: string } };
-}
-
-export function serveVitest(hooks: Hooks<'beforeEach' | 'afterAll', VitestContext>): Promise<void> {
+/** Clients are redirected at once, because the modules that follow do not wait for `suites`. */
+export async function serveVitest(afterAll: Hook, suites: SuiteApi | Promise<SuiteApi>): Promise<void> {
   const tests = new Tests();
-  hooks.beforeEach(({ task }) => tests.begin(task, () => task.result?.state === 'run'));
-  hooks.afterAll(() => currentScope().forgetFile());
-  return tests.ready;
+  afterAll(() => {
+    review();
+    currentScope().forgetFile();
+  });
+  const [api] = await Promise.all([suites, tests.ready]);
+  aroundVitestTests(api, tests);
 }
 
 export function serveNodeTest(
-  hooks: Hooks<'before' | 'beforeEach' | 'afterEach', { readonly signal: AbortSignal }>,
+  hooks: Hooks<'before' | 'beforeEach' | 'afterEach' | 'after', { readonly signal: AbortSignal }>,
 ): Promise<void> {
   const tests = new Tests();
   hooks.before(() => tests.ready);
   hooks.beforeEach(({ signal }) => tests.begin(signal, () => !signal.aborted));
   hooks.afterEach(({ signal }) => tests.end(signal));
+  hooks.after(review);
   return tests.ready;
 }
 
 /** Returns the export `mochaHooks`, which Mocha awaits before it loads the tests. They never overlap. */
 export function serveMocha(): () => Promise<object> {
   const tests = new Tests();
-  const hooks = { beforeEach: () => tests.begin(undefined), afterEach: () => tests.end(undefined) };
+  const hooks = {
+    beforeEach(this: { timeout?(ms: number): void } | undefined): unknown {
+      // After an outage, the reset may take longer than Mocha's default of two seconds.
+      this?.timeout?.(0);
+      return tests.begin(undefined);
+    },
+    afterEach: () => tests.end(undefined),
+    afterAll: review,
+  };
   return () => tests.ready.then(() => hooks);
 }

@@ -7,9 +7,13 @@ import { hasTestFileEnded, isTest } from '../embed/test-runner.js';
 import { type Address, addressOf, textOf } from './address.js';
 import { exemptClientsFromFakeTimers } from './fake-timers.js';
 import { Hosted } from './hosted.js';
+import { addressesIn } from './listed-addresses.js';
+import { addressOfClient, awaitReturn, type KnownClient, sayStillAway } from './outage.js';
 import { installRedirect, scopeOf, spareNodes } from './redirect.js';
 import type { Redirection } from './scopes.js';
 import { DropInSocket } from './socket.js';
+import { Surprises } from './surprises.js';
+import { WrongServer } from './wrong-server.js';
 
 /** How often Jest is asked whether the test file has ended, since it does not tell. */
 const END_CHECK_MS = 50;
@@ -19,6 +23,10 @@ class Scope implements Redirection {
   readonly localPorts: Map<string, number> = new Map();
   /** The addresses of real servers that the tests want. */
   readonly allowed: Set<string> = new Set();
+  /** See known-clients.ts. */
+  readonly clients: Set<WeakRef<KnownClient>> = new Set();
+  readonly surprises: Surprises = new Surprises();
+  readonly wrongServer: WrongServer = new WrongServer();
   /** The only node that a redirected cluster client is told of. Its socket does not show which others it knows. */
   clusterNode: Address | undefined;
   /** The server of a set-up module (runner.ts). */
@@ -35,6 +43,12 @@ class Scope implements Redirection {
     if (this.#redirects === 'never') exemptClientsFromFakeTimers();
     if (this.#redirects !== 'always') this.#redirects = isTest() ? 'always' : when;
     installRedirect();
+    this.#allowKept();
+    this.surprises.readEnvironment();
+  }
+
+  #allowKept(): void {
+    for (const address of addressesIn(process.env.RINGSHARD_KEEP, process.env)) this.allowed.add(address);
   }
 
   get isRedirecting(): boolean {
@@ -56,20 +70,41 @@ class Scope implements Redirection {
     return server?.isClosed === false && server.parts.access.users.default.isOpen && !this.allows(address);
   }
 
-  open(address: Address, clusterNode: Address = this.clusterNode ?? addressOf()): DropInSocket {
-    return new DropInSocket(this, address, clusterNode);
+  /** For a redirected client. */
+  open(address: Address): DropInSocket {
+    if (this.hostedAt(address) !== this.own && !this.hasEnded) this.surprises.note(address);
+    return new DropInSocket(this, address, this.clusterNode ?? addressOf());
+  }
+
+  openForDropIn(address: Address): DropInSocket {
+    this.surprises.mean(address);
+    return new DropInSocket(this, address, address);
   }
 
   /** Starts a server if the address has none, or its last one was closed. */
   hostedAt(address: Address): Hosted {
     const found = this.#servers.get(textOf(address));
     if (found !== undefined && found.server?.isClosed !== true) return found;
-    return this.host(
-      address,
-      new Hosted(this.hasEnded ? new Promise(() => {}) : startServer({}, { hasNoPort: true, isForTests: true }), () =>
-        this.isInTest(),
-      ),
-    );
+    const starting = this.hasEnded
+      ? new Promise<never>(() => {})
+      : startServer({}, { hasNoPort: true, isForTests: true });
+    return this.host(address, new Hosted(starting, this));
+  }
+
+  /** See outage.ts. */
+  async awaitClientsOf(hosted: Hosted): Promise<void> {
+    const addressOfOne = (client: KnownClient): Address => addressOfClient(client, this.clusterNode);
+    const clients = new Map<KnownClient, WeakRef<KnownClient>>();
+    for (const known of this.clients) {
+      const client = known.deref();
+      if (client === undefined) this.clients.delete(known);
+      else if (this.#servers.get(textOf(addressOfOne(client))) === hosted) clients.set(client, known);
+    }
+    for (const client of await awaitReturn([...clients.keys()], () => hosted.isBusy)) {
+      sayStillAway(addressOfOne(client));
+      // It would hold up each later reset too.
+      this.clients.delete(clients.get(client) as WeakRef<KnownClient>);
+    }
   }
 
   host(address: Address, hosted: Hosted): Hosted {
@@ -81,13 +116,28 @@ class Scope implements Redirection {
     return [...new Set(this.#servers.values())];
   }
 
+  /** The servers other than `own` to which clients have connected. */
+  get #othersInUse(): Map<string, Hosted> {
+    return new Map([...this.#servers].filter(([, hosted]) => hosted !== this.own && hosted.attempts !== 0));
+  }
+
+  /** Says what the author of the test file should know. */
+  review(): void {
+    this.surprises.tell();
+    if (this.own === undefined) return;
+    this.wrongServer.checkTest(this.own, this.#othersInUse);
+    this.wrongServer.checkFile(this.own, this.#othersInUse);
+  }
+
   async reset(): Promise<void> {
+    if (this.own !== undefined) this.wrongServer.checkTest(this.own, this.#othersInUse);
     await Promise.all(this.#all.map((hosted) => hosted.reset()));
   }
 
   /** For a runner that goes on to another file in this scope. */
   forgetFile(): void {
     this.allowed.clear();
+    this.#allowKept();
     for (const { seeds, indexes } of this.#all) {
       seeds.length = 0;
       indexes.clear();

@@ -3,13 +3,14 @@
 import { collectGarbage } from '../../shards/wasm/collect-garbage.js';
 import { ownListeners } from '../embed/own-listeners.js';
 import type { StartedNode } from '../embed/start-node.js';
-import type { Address } from './address.js';
+import { type Address, LOCALHOST } from './address.js';
 
 /** See scope.ts. */
 export interface Redirection {
   readonly isRedirecting: boolean;
   readonly hasEnded: boolean;
   readonly localPorts: ReadonlyMap<string, number>;
+  readonly clients: Set<WeakRef<object>>;
   allows(address: Address): boolean;
   isOpenOwnServer(address: Address): boolean;
   open(address: Address): unknown;
@@ -25,6 +26,11 @@ export let current: Redirection | undefined;
 export const spareNodes: StartedNode[] = [];
 /** The smallest heap since the last forced collection. */
 let leastBytes = Number.POSITIVE_INFINITY;
+
+export function redirects(scope: Redirection, address: Address): boolean {
+  if (!scope.isRedirecting || scope.allows(address)) return false;
+  return scope.hasEnded || !ownListeners.has(address.host === LOCALHOST ? address.port : address.host);
+}
 
 /**
  * V8 does not count the Wasm memories of closed servers, and so lets them pile up. Collecting by growth keeps the cost

@@ -52,21 +52,27 @@ export class DropInSocket extends EventEmitter {
     this.remotePort = address.port;
     this.#servers = servers;
     this[OPEN_SOCKET] = () => new DropInSocket(servers, address, clusterNode);
+    const hosted = servers.hostedAt(address);
     // The client adds its listeners in microtasks.
-    const open = (server: Embedded): unknown => setImmediate(() => this.#open(server, clusterNode));
-    servers.hostedAt(address).whenStarted(open, (error) => this.destroy(error));
+    const open = (server: Embedded): unknown => setImmediate(() => this.#open(server, hosted, clusterNode));
+    hosted.whenStarted(open, (error) => this.destroy(error));
   }
 
-  #open(server: Embedded, clusterNode: Address): void {
+  #open(server: Embedded, hosted: Hosted, clusterNode: Address): void {
     if (this.destroyed) return;
     try {
+      hosted.attempts++;
       if (server.refusesConnections) throw connectionRefused(this);
       const { parts } = server;
-      const connection = new InProcessConnection(parts, {
+      const connection: InProcessConnection = new InProcessConnection(parts, {
         // A client's listeners must not run within the server's turn.
         received: (bytes) => process.nextTick(this.#receive, Buffer.from(bytes)),
-        closed: () => this.#closedByServer(),
+        closed: () => {
+          hosted.connections.delete(connection);
+          this.#closedByServer();
+        },
       });
+      hosted.connections.add(connection);
       connection.client.dropInFor = clusterNode;
       parts.clients.markExternal(connection.client);
       const { output } = connection.client.connection;

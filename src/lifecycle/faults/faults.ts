@@ -18,10 +18,17 @@ export class ServerFaults {
   /** The last call of `setDown`. It never rejects. */
   #switching: Promise<void> = Promise.resolve();
   isDown = false;
+  /** A fault may have left clients with commands to send, or with replies to await. */
+  hasInterrupted = false;
+  /** The number of the application's connections so far. */
+  arrivals = 0;
 
   constructor(server: Server) {
     this.#server = server;
-    server.parts.clients.onExternal = (client) => this.#apply(client);
+    server.parts.clients.onExternal = (client) => {
+      this.arrivals++;
+      this.#apply(client);
+    };
   }
 
   /** Calls take effect in their order. If a port can't be opened again, rejects and stays down. */
@@ -52,12 +59,14 @@ export class ServerFaults {
 
   dropConnections(): void {
     const { clients } = this.#server.parts;
+    this.hasInterrupted = true;
     this.#server.dropOtherSockets();
     // An HTTP request whose shared connection closed would be logged as a bug.
     for (const client of clients) if (client.isExternal && !client.isShared) clients.close(client);
   }
 
   delay(ms: number): void {
+    this.hasInterrupted ||= ms !== 0;
     this.#delayMs = ms;
     this.#applyToAll();
   }

@@ -304,3 +304,18 @@ it('refuses bad arguments, and stays closed', async () => {
   await expect(faults.up()).rejects.toThrow('the server is closed');
   await expect(once(connect(port, '127.0.0.1'), 'connect')).rejects.toThrow('ECONNREFUSED');
 });
+
+it('lets a redirected client send its queue before a reset, although its pause is on a fake timer', async () => {
+  const server = await dropInServer('queued.invalid');
+  const redis = new Redis('queued.invalid').on('error', () => {});
+  onTestFinished(() => {
+    vi.useRealTimers();
+    redis.disconnect();
+  });
+  await redis.ping();
+  vi.useFakeTimers();
+  await Promise.all([once(redis, 'reconnecting'), server.faults.down()]);
+  const queued = redis.incr('n');
+  await server.reset();
+  expect([await queued, await redis.get('n')]).toEqual([1, null]);
+});

@@ -101,6 +101,16 @@ describe('the package', () => {
     expect(types).toMatch(/Default: 1\. \*\/\n +readonly "shards"/);
   });
 
+  it('has its modules where the guide tells Jest 26 to look', () => {
+    const [, pattern = '', target = ''] =
+      /moduleNameMapper: \{ '(.*?)': '(.*?)' \}/.exec(read('docs/guide/testing.md')) ?? [];
+    const { exports } = JSON.parse(read('package.json'));
+    for (const name of ['jest', 'ioredis', 'ioredis-mock', 'redis', 'cache'])
+      expect(`ringshard/${name}`.replace(new RegExp(pattern), target)).toBe(
+        posix.join('ringshard', exports[`./${name}`].default),
+      );
+  });
+
   it('has a command line', () => {
     expect(run(process.execPath, join(installed, 'dist/main.js'), '--version')).toMatch(/^ringshard \d/);
   });

@@ -163,10 +163,10 @@ describe("the guide's command", () => {
 describe('Vitest', () => {
   const REQUIRE = `import { afterAll, afterEach, beforeAll, describe, it, vi } from 'vitest';
     const require = (await import('node:module')).createRequire(process.cwd() + '/test/a.js');`;
-  function vitest(settings: object): string {
+  function vitest(settings: object, source = 'environment' in settings ? `${MORE}/vitest` : 'vitest'): string {
     const test = { ...settings, testTimeout: 60_000, hookTimeout: 60_000, maxWorkers: 1 };
     // Vitest looks for an environment beside itself.
-    link('environment' in settings ? `vitest=${MORE}/vitest` : 'vitest');
+    link(`vitest=${source}`);
     write('vitest.config.mjs', `export default ${JSON.stringify({ test })}`);
     return node('node_modules/vitest/vitest.mjs', 'run');
   }
@@ -188,6 +188,26 @@ describe('Vitest', () => {
       head + COUNTS + EARLY + INDEXES + UPSTASH + underFakeTimers('vi.useFakeTimers()', 'vi.useRealTimers()');
     writeTests({ 'a.test.mjs': text, 'b.test.mjs': text });
     expect(vitest({ ...settings, setupFiles: ['ringshard/vitest'] })).toContain('Test Files  2 passed');
+  });
+
+  describe.each([[4, 'vitest'], ...(hasMore ? [[3, `${MORE}/vitest`]] : [])])('%i', (version, source) => {
+    it.each(['stack', 'parallel'])('resets before fixtures and hooks, in the order %s', (hooks) => {
+      const text = `${REQUIRE}${HEAD}
+        import { server } from 'ringshard/vitest';
+        import * as vitest from 'vitest';
+        const store = async (word) => void (await server.client().rpush('steps', word));
+        const test = vitest.test.extend({ automatic: [async ({}, use) => use(await store('fixture')), { auto: true }] });
+        vitest.aroundEach?.(async (runTest) => runTest(await store('around')));
+        vitest.beforeEach(() => store('hook'));
+        let tries = 0;
+        for (const name of ['has its data', 'has it once']) test(name, async () => {
+          const steps = await server.client().lrange('steps');
+          assert.deepEqual(steps.sort(), [${version === 4 ? "'around', " : ''}'fixture', 'hook']);
+          assert(++tries % 2 === 0, 'the first try fails');
+        });`;
+      writeTests({ 'a.test.mjs': text });
+      expect(vitest({ sequence: { hooks }, retry: 1 }, source as string)).toContain('Tests  2 passed');
+    });
   });
 
   it('redirects the libraries that vi.mock does not reach', () => {
