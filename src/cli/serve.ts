@@ -13,6 +13,7 @@ import { EXIT_RUNTIME, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
 import { PidFile } from './pid-file.js';
 import { shrinkHeapWhenIdle } from './shrink-heap.js';
+import { raise } from './signals.js';
 import { StopSignals } from './stop-signals.js';
 
 export async function serve(config: Config, file: string | undefined, warnings: readonly string[]): Promise<void> {
@@ -141,10 +142,7 @@ function reloadOnSignal(server: Server, log: Logger): void {
 function exit(pidFile: PidFile, log: Logger, exitCode: number, signal?: NodeJS.Signals): never {
   pidFile.remove();
   log.close();
-  if (signal !== undefined) {
-    // Re-raise the signal, because process.exit() is unsafe while threads are loading. Only PID 1 survives this.
-    process.removeAllListeners(signal);
-    process.kill(process.pid, signal);
-  }
+  // process.exit() is unsafe while threads are loading.
+  if (signal !== undefined) raise(signal);
   process.exit(exitCode);
 }

@@ -1,5 +1,5 @@
 /**
- * Handles SIGTERM and SIGINT. The first signal starts a graceful shutdown (shutdown.ts). A second one exits without
+ * Handles the signals that stop a server. The first starts a graceful shutdown (shutdown.ts). A second one exits without
  * waiting for clients, but only repeated SIGINTs interrupt a save.
  */
 
@@ -7,6 +7,7 @@ import type { Logger } from '../base/logger/index.js';
 import type { Config } from '../config/index.js';
 import type { Server } from '../lifecycle/server.js';
 import { EXIT_RUNTIME } from './fail.js';
+import { STOP_SIGNALS } from './signals.js';
 
 export interface StopSignalsOptions {
   readonly config: () => Config;
@@ -25,8 +26,7 @@ export class StopSignals {
 
   constructor(options: StopSignalsOptions) {
     this.#options = options;
-    process.on('SIGTERM', (signal) => this.#onSignal(signal));
-    process.on('SIGINT', (signal) => this.#onSignal(signal));
+    for (const signal of STOP_SIGNALS) process.on(signal, () => this.#onSignal(signal));
   }
 
   /** Enables graceful shutdown. Without a server, a signal exits at once. */

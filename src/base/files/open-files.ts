@@ -1,12 +1,18 @@
 /** The limit on open file descriptors and their current number. Node has no API for either. */
 import { readdirSync, readFileSync } from 'node:fs';
 
+const SHELL_TIMEOUT_MS = 2000;
+
+/** A process may start many servers, and asks a shell only once. */
+let asked: { readonly limit: number | undefined } | undefined;
+
 /** Undefined if unlimited or unknown. Node has already raised the limit as far as the system allows. */
 export function openFilesLimit(): number | undefined {
   try {
     return limitIn(readFileSync('/proc/self/limits', 'latin1'));
   } catch {
-    return process.platform === 'win32' ? undefined : reportedLimit();
+    asked ??= { limit: process.platform === 'win32' ? undefined : limitOfShell() };
+    return asked.limit;
   }
 }
 
@@ -16,11 +22,18 @@ export function limitIn(text: string): number | undefined {
   return limit === undefined ? undefined : Number(limit);
 }
 
-/** Fallback for systems without /proc, such as macOS. */
-function reportedLimit(): number | undefined {
-  const report = process.report?.getReport() as { userLimits?: { open_files?: { soft?: unknown } } } | undefined;
-  const limit = Number(report?.userLimits?.open_files?.soft);
-  return Number.isInteger(limit) ? limit : undefined;
+/**
+ * For systems without /proc, such as macOS. A shell inherits the limit. Node's diagnostic report has it too, but waits for
+ * every thread, and for a name lookup of both ends of every socket.
+ */
+function limitOfShell(): number | undefined {
+  try {
+    // Loaded here, because Linux does not need it.
+    const { execSync } = process.getBuiltinModule('node:child_process');
+    return Number(String(execSync('ulimit -n', { stdio: 'pipe', timeout: SHELL_TIMEOUT_MS }))) || undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 /** The number of open descriptors, or undefined if unknown. */

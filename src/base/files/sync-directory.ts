@@ -36,9 +36,11 @@ export async function syncDirectoryAsync(path: string): Promise<void> {
 /** A durable `mkdir -p`. */
 export function makeDirectory(path: string): void {
   const first = mkdirSync(path, { recursive: true });
+  // There is nothing to sync on Windows, where some volumes cannot resolve a path either.
+  if (process.platform === 'win32') return;
   // Sync even if the directory existed: its creator may have crashed before syncing.
-  const made = realpathSync(path);
-  const top = dirname(first === undefined ? made : realpathSync(first));
+  const made = realpathSync.native(path);
+  const top = dirname(first === undefined ? made : realpathSync.native(first));
   for (let parent = dirname(made); ; parent = dirname(parent)) {
     syncDirectory(parent);
     if (parent === top || parent === dirname(parent)) return;

@@ -1,8 +1,10 @@
 /** Executes a parsed run, sweep or compare command, writes its reports and returns the exit code. */
+
 import { readFileSync } from 'node:fs';
 import { systemErrorText } from '../../config/error.js';
 import { plainBytes } from '../../config/text/text-file.js';
 import { UsageError } from '../shared/usage-error.js';
+import { STOP_SIGNALS } from '../signals.js';
 import type { LoadRequest, Output } from './options/request.js';
 import type { TraceOption } from './options/trace-of.js';
 import {
@@ -51,13 +53,11 @@ async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Prom
     if (controller.signal.aborted) process.exit(EXIT_INTERRUPTED);
     controller.abort();
   };
-  process.on('SIGINT', stop);
-  process.on('SIGTERM', stop);
+  for (const signal of STOP_SIGNALS) process.on(signal, stop);
   try {
     return await work(controller.signal);
   } finally {
-    process.off('SIGINT', stop);
-    process.off('SIGTERM', stop);
+    for (const signal of STOP_SIGNALS) process.off(signal, stop);
   }
 }
 

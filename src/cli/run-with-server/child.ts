@@ -6,7 +6,7 @@ import spawn from 'cross-spawn';
 
 /** A terminal sends these to the command too. Many programs skip their clean-up when they get a second one. */
 const KEYBOARD_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGQUIT'];
-const SIGNALS: readonly NodeJS.Signals[] = [...KEYBOARD_SIGNALS, 'SIGTERM', 'SIGHUP', 'SIGUSR2'];
+const SIGNALS: readonly NodeJS.Signals[] = [...KEYBOARD_SIGNALS, 'SIGTERM', 'SIGHUP', 'SIGUSR2', 'SIGBREAK'];
 /** Shells add this to the number of the signal that ended a command. */
 const EXIT_SIGNAL = 128;
 
@@ -22,6 +22,8 @@ export async function runChild(
   // Before the command starts, or an early signal would end this process and leave the command running.
   for (const signal of SIGNALS) {
     process.on(signal, () => {
+      // On Windows only the console sends signals, and to the command too. `kill` would throw, or end it abruptly.
+      if (process.platform === 'win32') return;
       if (!hasTerminal || !KEYBOARD_SIGNALS.includes(signal)) child.kill(signal);
     });
   }

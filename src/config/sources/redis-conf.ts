@@ -1,7 +1,7 @@
 /** Parses redis.conf syntax: one directive per line, `#` comments, quotes, `include`. */
 
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, parse } from 'node:path';
 import { isGlob, matchesGlob } from '../../base/glob.js';
 import { ConfigError, systemErrorText } from '../error.js';
 import { findOption } from '../options/table.js';
@@ -117,17 +117,13 @@ function refusal(directive: Directive, reason: string, code: ConfigError['code']
  * wildcards is returned as is, even if it does not exist.
  */
 function expandWildcards(path: string): readonly string[] {
-  const parts = path.split('/');
-  const first = parts.findIndex(isGlob);
-  if (first < 0) return [path];
-  const folder = parts.slice(0, first).join('/') || (first === 0 ? '' : '/');
-  const rest = parts.slice(first + 1);
-  return (
-    namesIn(folder)
-      .filter((name) => matchesGlob(parts[first] as string, name))
-      // A name that begins with a dot is hidden from wildcards.
-      .filter((name) => !name.startsWith('.') || parts[first]?.startsWith('.'))
-      .flatMap((name) => (rest.length === 0 ? [join(folder, name)] : expandWildcards(join(folder, name, ...rest))))
+  // The root is no pattern, although on Windows it may begin with `\\?\`.
+  const { root, dir, base } = parse(path);
+  if (!isGlob(path.slice(root.length))) return [path];
+  // A name that begins with a dot is hidden from wildcards.
+  const matches = (name: string): boolean => matchesGlob(base, name) && (base.startsWith('.') || !name.startsWith('.'));
+  return expandWildcards(dir).flatMap((folder) =>
+    (isGlob(base) ? namesIn(folder).filter(matches) : [base]).map((name) => join(folder, name)),
   );
 }
 

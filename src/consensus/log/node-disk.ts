@@ -1,11 +1,11 @@
 /** A directory of the file system as a Disk. */
 import {
   close,
+  closeSync,
   fdatasync,
   fdatasyncSync,
   fstatSync,
   openSync,
-  readdirSync,
   readSync,
   renameSync,
   statSync,
@@ -15,6 +15,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { freeSpaceOf } from '../../base/files/free-space.js';
+import { listDirectory } from '../../base/files/list-directory.js';
 import type { DirectoryLock } from '../../base/files/lock/hold.js';
 import { DirectoryInUse } from '../../base/files/lock/in-use.js';
 import { type LockOptions, lockDirectory } from '../../base/files/lock/lock-directory.js';
@@ -96,7 +97,7 @@ export class NodeDisk implements Disk {
   }
 
   list(): string[] {
-    return readdirSync(this.path).filter((name) => !name.startsWith(LOCK_NAME));
+    return listDirectory(this.path).filter((name) => !name.startsWith(LOCK_NAME));
   }
 
   open(name: string): DiskFile {
@@ -233,7 +234,9 @@ class NodeFile implements DiskFile {
   }
 
   close(): void {
-    close(this.#fd);
+    // Windows can neither replace an open file nor reuse its name after a removal, and either may come next.
+    if (process.platform === 'win32') closeSync(this.#fd);
+    else close(this.#fd);
   }
 
   /** Fails the call if another process has taken the directory lock, so that nothing is written or acknowledged. */

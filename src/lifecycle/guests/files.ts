@@ -36,6 +36,7 @@ export async function deleteGuest(config: Config, group: GroupId): Promise<void>
 }
 
 export async function finishDeleting(config: Config): Promise<void> {
+  // On NFS and Windows a directory stays until its removed files are closed, which happens in the background.
   for (const name of namesIn(config).filter((one) => one.endsWith(GONE)))
-    await rm(join(parentOf(config), name), { recursive: true, force: true });
+    await rm(join(parentOf(config), name), { recursive: true, force: true, maxRetries: 5 });
 }

@@ -2,8 +2,9 @@
  * What a node remembers about its place in a partitioned cluster: `cluster/place.json` in `dir`. A node without a
  * disk remembers nothing.
  */
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { listDirectory } from '../../base/files/list-directory.js';
 import { replaceFile } from '../../base/files/replace-file.js';
 import { makeDirectory, syncDirectory } from '../../base/files/sync-directory.js';
 import { type Config, isDiskless, systemErrorText } from '../../config/index.js';
@@ -73,11 +74,11 @@ export function deleteLog({ dir, appenddirname, snapshotDirname }: Config): void
     const directory = join(dir, name);
     // The directory itself may be a mount point or a link.
     makeDirectory(directory);
-    for (const file of readdirSync(directory).filter(isOfLog)) rmSync(join(directory, file), { recursive: true });
+    for (const file of listDirectory(directory).filter(isOfLog)) rmSync(join(directory, file), { recursive: true });
     syncDirectory(directory);
   }
 }
 
 function isOfLog(file: string): boolean {
-  return !file.startsWith('lock') && file !== 'lost+found';
+  return !file.startsWith('lock');
 }

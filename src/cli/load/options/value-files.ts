@@ -1,6 +1,7 @@
 /** Reads the files of `--values`, and derives the workload's values from them. */
-import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { closeSync, lstatSync, openSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { listDirectory } from '../../../base/files/list-directory.js';
 import { systemErrorText } from '../../../config/error.js';
 import { UsageError } from '../../shared/usage-error.js';
 import { MAX_FILES_BYTES } from '../plan/limits.js';
@@ -55,9 +56,9 @@ function* filesIn(path: string, isLink = false): Generator<File> {
   const stats = statSync(path);
   if (stats.isFile() && stats.size > 0) yield { path, size: stats.size };
   if (!stats.isDirectory() || isLink) return;
-  const entries = readdirSync(path, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
-  for (const entry of entries) {
-    if (!entry.name.startsWith('.')) yield* filesIn(join(path, entry.name), entry.isSymbolicLink());
+  for (const name of listDirectory(path).sort()) {
+    const inner = join(path, name);
+    if (!name.startsWith('.')) yield* filesIn(inner, lstatSync(inner).isSymbolicLink());
   }
 }
 

@@ -2,15 +2,17 @@
  * `ringshard backup` (docs/operate/backups.md) downloads a snapshot of each group. Bins may move meanwhile, so each
  * snapshot says which it has, and groups are asked again until every bin is in one.
  */
-import { readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { listDirectory } from '../../../base/files/list-directory.js';
 import { makeDirectory, syncDirectory } from '../../../base/files/sync-directory.js';
 import { BINS } from '../../../engine/layout/bins.js';
 import { COVERAGE_FIELD } from '../../../lifecycle/snapshot/file.js';
 import { readHead } from '../../../lifecycle/snapshot/load/head.js';
 import { compileEngine } from '../../../shards/wasm/load.js';
 import type { Dialer } from '../../shared/dialer.js';
+import { raise, STOP_SIGNALS } from '../../signals.js';
 import type { Address } from '../address.js';
 import { FileSource } from '../file-source.js';
 import { Link } from '../link.js';
@@ -20,7 +22,6 @@ import { downloadGroup, GroupFailure } from './download.js';
 import { findGroups, type Group } from './groups.js';
 import { type BackupFile, checksumOf, keyFilter, writeManifest } from './manifest.js';
 
-const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 /** The suffix of the files until all are verified. */
 const UNFINISHED = '.tmp';
 const ROUNDS_MAX = 20;
@@ -51,21 +52,21 @@ export async function backUp(
   if (!(await Link.use(address, dialer, (link) => link.info('server'))).has('ringshard_version'))
     throw new Error("this server is not ringshard: 'ringshard export' writes its keys to a file");
   makeDirectory(directory);
-  if (readdirSync(directory).some((name) => name !== 'lost+found'))
+  if (listDirectory(directory).length !== 0)
     throw new Error(`${directory} is not empty: each backup needs a directory of its own`);
   const backup = new Backup(address, dialer, directory, onBytes);
   const onSignal = (signal: NodeJS.Signals): void => {
     backup.remove();
-    process.kill(process.pid, signal);
+    raise(signal);
   };
-  for (const signal of SIGNALS) process.once(signal, onSignal);
+  for (const signal of STOP_SIGNALS) process.once(signal, onSignal);
   try {
     return await backup.run();
   } catch (error) {
     backup.remove();
     throw error;
   } finally {
-    for (const signal of SIGNALS) process.off(signal, onSignal);
+    for (const signal of STOP_SIGNALS) process.off(signal, onSignal);
   }
 }
 

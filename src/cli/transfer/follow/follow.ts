@@ -9,6 +9,7 @@
  * whatever has happened.
  */
 import { EXIT_RUNTIME } from '../../fail.js';
+import { STOP_SIGNALS } from '../../signals.js';
 import type { Address } from '../address.js';
 import { Link } from '../link.js';
 import { Destination } from './destination.js';
@@ -16,7 +17,6 @@ import { Follower, type FollowOptions } from './follower.js';
 import { restoreExpiry } from './restore-expiry.js';
 import { SnapshotFile } from './snapshot-file.js';
 
-const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 /** Under npm, one Ctrl-C arrives twice. */
 const ECHO_MS = 500;
 const STILL_POSTPONED = "the imported keys do not expire until you run 'ringshard import --finish <destination>'";
@@ -34,11 +34,11 @@ export async function follow(options: Omit<FollowOptions, 'stop'>): Promise<stri
     file.remove();
     process.exit(EXIT_RUNTIME);
   };
-  for (const signal of SIGNALS) process.on(signal, onSignal);
+  for (const signal of STOP_SIGNALS) process.on(signal, onSignal);
   try {
     return await followUntilStopped({ ...options, stop: stop.signal }, file);
   } finally {
-    for (const signal of SIGNALS) process.off(signal, onSignal);
+    for (const signal of STOP_SIGNALS) process.off(signal, onSignal);
     file.remove();
   }
 }
