@@ -68,7 +68,12 @@ export class PeerConnection {
     this.#reader = new FrameReader((type, body) => {
       if (!this.#isClosed && type !== ALIVE) events.frame(type, body);
     });
-    if (socket instanceof Socket) socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
+    if (socket instanceof Socket) {
+      const tune = (): Socket => socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
+      // A system that refuses one of these options, as Wine does, would fail the whole attempt to connect.
+      if (socket.connecting) socket.once('connect', tune);
+      else tune();
+    }
     socket.on('data', this.#onData);
     socket.on('error', (error) => this.close(error.message));
     socket.on('end', () => this.close('the other side has closed it'));
