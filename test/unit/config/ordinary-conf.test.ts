@@ -107,6 +107,11 @@ describe('include', () => {
     expect(start([join(folder, 'b.conf')]).config.port).toBe(10);
   });
 
+  it('does not take the name of a matched folder for a pattern', () => {
+    const folder = folderOf({ 'site[1]/a.conf': 'port 10' });
+    expect(startWith(`include ${join(folder, 'site*', '*.conf')}`).config.port).toBe(10);
+  });
+
   it('resolves a plain path against a preceding `dir`, and reports a missing file', () => {
     const folder = folderOf({ 'more.conf': 'port 7' });
     writeFileSync(join(folder, 'a.conf'), `dir ${folder}\ninclude more.conf`);

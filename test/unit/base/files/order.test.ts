@@ -4,7 +4,7 @@ import fs, { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import { NewFile } from '../../../../src/base/files/new-file.js';
 import { replaceFile } from '../../../../src/base/files/replace-file.js';
 import { makeDirectory } from '../../../../src/base/files/sync-directory.js';
@@ -100,6 +100,20 @@ it('syncs the parent of every directory that it creates', () => {
   // An existing directory's creator may have crashed before syncing.
   makeDirectory(join(directory, 'a', 'b', 'c'));
   expect(recordedSteps()).toEqual(['sync a/b']);
+});
+
+it("creates a directory although `mkdirSync` names it in Windows's long form, which only the native realpath takes", () => {
+  const { mkdirSync: make, realpathSync: real } = fs;
+  const LONG = '\\\\?\\';
+  const native = (path: string) => real.native(path.replace(LONG, ''));
+  const imitation = {
+    mkdirSync: (path: string) => LONG + make(path, { recursive: true }),
+    realpathSync: Object.assign((path: string) => real(path), { native }),
+  };
+  replace(imitation as unknown as Partial<typeof fs>, {});
+  onTestFinished(() => replace({ mkdirSync: make, realpathSync: real }, {}));
+  makeDirectory(join(directory, 'a', 'b'));
+  expect(statSync(join(directory, 'a', 'b')).isDirectory()).toBe(true);
 });
 
 it('NewFile syncs in the same order', () => {
