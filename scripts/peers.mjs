@@ -3,10 +3,9 @@
  * programs into one folder for the PATH. Each gets an environment of its own, because Valkey's package also has
  * programs with Redis's names.
  */
-import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { PEERS_BIN } from './ci/programs.mjs';
+import { installFromConda, PEERS_BIN } from './ci/programs.mjs';
 
 const PACKAGES = {
   'redis-server=8.8': ['redis-server', 'redis-cli', 'redis-benchmark'],
@@ -16,19 +15,10 @@ const PACKAGES = {
   'actionlint=1.7': ['actionlint'],
 };
 
-function install(spec, prefix) {
-  rmSync(prefix, { recursive: true, force: true });
-  const args = ['create', '--yes', '--quiet', '--prefix', prefix, '--override-channels', '-c', 'conda-forge', spec];
-  const { status, error } = spawnSync('micromamba', args, { stdio: ['ignore', 'inherit', 'inherit'] });
-  if (status === 0) return;
-  console.error(error?.code === 'ENOENT' ? 'micromamba is not installed' : `micromamba could not install ${spec}`);
-  process.exit(1);
-}
-
 mkdirSync(PEERS_BIN, { recursive: true });
 for (const [spec, programs] of Object.entries(PACKAGES)) {
   const prefix = join(PEERS_BIN, '..', spec.replace('=', '-'));
-  if (!programs.every((name) => existsSync(join(prefix, 'bin', name)))) install(spec, prefix);
+  if (!programs.every((name) => existsSync(join(prefix, 'bin', name)))) installFromConda(spec, prefix);
   for (const name of programs) {
     rmSync(join(PEERS_BIN, name), { force: true });
     symlinkSync(join(prefix, 'bin', name), join(PEERS_BIN, name));

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { MAJORS, programOf } from './ci/node-versions.mjs';
-import { PEERS_BIN } from './ci/programs.mjs';
+import { lacksForWine, PEERS_BIN } from './ci/programs.mjs';
 import { ROOT, runInGroup } from './ci/run.mjs';
 import { findSuite, hasTcl } from './redis-suite/suite.mjs';
 
@@ -34,6 +34,7 @@ const JOBS = {
   leaderless: torture('--leaderless'),
   'redis-suite': (seed) => `test:redis -- --verbose --part ${partOf(seed, 5)} --shards ${seed % 2 === 0 ? 1 : 4}`,
   'io-threads': (seed) => `test:io-threads -- test/integration/ test/fuzz/ --shard=${partOf(seed, 10)}`,
+  wine: () => 'test:wine',
   groups: torture('--groups 2'),
   zones: torture('--zones --wait-seconds 8'),
   scripts: torture('--scripts'),
@@ -54,6 +55,7 @@ const JOBS = {
 const LACKS = {
   'redis-suite': (findSuite() === undefined || !hasTcl()) && 'tclsh and REDIS_SUITE (docs/contribute/test-suites.md)',
   'io-threads': !existsSync(programOf(MAJORS.at(-1))) && 'npm run nodes',
+  wine: lacksForWine(),
 };
 
 function readOptions() {

@@ -11,8 +11,12 @@ permissions:
 
 jobs:
   test:
-    runs-on: ubuntu-latest
-    timeout-minutes: 15
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
@@ -20,3 +24,5 @@ jobs:
           node-version: 20
           cache: npm
       - run: npm ci && npm test
+      - if: runner.os == 'Windows'
+        run: node --import tsx test/windows/smoke.ts

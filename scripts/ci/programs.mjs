@@ -1,10 +1,14 @@
 /** The programs that some tests need besides Node.js, and where they come from. */
-import { existsSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /** Where `npm run peers` links its programs: outside of `node_modules`, which a clean installation removes. */
 export const PEERS_BIN = fileURLToPath(new URL('../../.cache/peers/bin', import.meta.url));
+
+/** Where `npm run test:wine` installs Node.js for Windows. */
+export const WINDOWS_NODE = fileURLToPath(new URL('../../.cache/wine/node/node.exe', import.meta.url));
 
 /** By program. */
 const DEBIAN_PACKAGES = {
@@ -16,7 +20,24 @@ const DEBIAN_PACKAGES = {
   openssl: 'openssl',
 };
 
+const isOnPath = (program) => process.env.PATH.split(delimiter).some((folder) => existsSync(join(folder, program)));
+
 export function missingDebianPackages() {
-  const isOnPath = (program) => process.env.PATH.split(delimiter).some((folder) => existsSync(join(folder, program)));
   return Object.entries(DEBIAN_PACKAGES).flatMap(([program, name]) => (isOnPath(program) ? [] : [name]));
+}
+
+/** What `npm run test:wine` needs and this machine lacks, or false. */
+export function lacksForWine() {
+  if (!isOnPath('wine')) return 'Wine (apt-get install wine wine64)';
+  return !existsSync(WINDOWS_NODE) && !isOnPath('micromamba') && 'micromamba';
+}
+
+/** Makes an environment with one package of conda-forge, or exits. `options` are micromamba's. */
+export function installFromConda(spec, prefix, ...options) {
+  rmSync(prefix, { recursive: true, force: true });
+  const args = ['create', '--yes', '--quiet', '--prefix', prefix, '--override-channels', '-c', 'conda-forge', spec];
+  const { status, error } = spawnSync('micromamba', [...args, ...options], { stdio: ['ignore', 'inherit', 'inherit'] });
+  if (status === 0) return;
+  console.error(error?.code === 'ENOENT' ? 'micromamba is not installed' : `micromamba could not install ${spec}`);
+  process.exit(1);
 }
