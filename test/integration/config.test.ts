@@ -86,7 +86,7 @@ describe('CONFIG on a running server', () => {
     expect(await client.call('CONFIG', 'REWRITE')).toBe('OK');
     expect(readFileSync(file, 'utf8')).toMatch(/^# my server\n/);
     const all = await client.call('CONFIG', 'GET', '*');
-    server.signal('SIGTERM');
+    client.send('SHUTDOWN\r\n');
     expect(await server.exited).toBe(0);
     const again = await servers.start({}, { args: [file] });
     const next = await servers.open(again);

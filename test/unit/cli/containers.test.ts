@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { runCluster } from '../../../src/cli/cluster/main.js';
 import { parseCommandLine } from '../../../src/cli/parse-command-line.js';
+import { HAS_POSIX_TOOLS } from '../../support/platform.js';
 
 const ROOT = new URL('../../../', import.meta.url);
 const MACHINE = { cores: 2, memoryBytes: 2 * 1024 ** 3, directory: '/data' };
@@ -30,7 +31,7 @@ it("gives the image's build all its inputs", () => {
   expect(sent.filter((path) => !existsSync(new URL(path, ROOT)))).toEqual([]);
 });
 
-it.each([
+it.runIf(HAS_POSIX_TOOLS).each([
   ['kubernetes/statefulset.yaml', { replicas: 3, clusterStorage: 'disk' }],
   ['kubernetes-cache/ringshard.yaml', { replicas: 1, clusterStorage: 'memory' }],
 ])('accepts the arguments in %s', (file, config) => {

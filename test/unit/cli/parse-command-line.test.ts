@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { COMMANDS } from '../../../src/cli/command-arguments.js';
 import { type CommandLine, parseCommandLine } from '../../../src/cli/parse-command-line.js';
@@ -39,8 +40,11 @@ describe('serve', () => {
   });
 
   it('reads a config file and returns its path', () => {
-    expect(parse(['redis.conf'])).toMatchObject({ file: '/data/redis.conf', config: { port: 1 } });
-    expect(parse(['serve', 'redis.conf', '--hz', '5'])).toMatchObject({ file: '/data/redis.conf', config: { hz: 5 } });
+    expect(parse(['redis.conf'])).toMatchObject({ file: resolve('/data/redis.conf'), config: { port: 1 } });
+    expect(parse(['serve', 'redis.conf', '--hz', '5'])).toMatchObject({
+      file: resolve('/data/redis.conf'),
+      config: { hz: 5 },
+    });
     expect(config(['--port=7', 'redis.conf'])).toMatchObject({ port: 7, timeout: 1 });
     expect(parse([])).not.toHaveProperty('file');
   });

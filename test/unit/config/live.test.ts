@@ -12,6 +12,7 @@ import {
   readConf,
   resolveConfig,
 } from '../../../src/config/index.js';
+import { HAS_FILE_MODES } from '../../support/platform.js';
 import { messageOf } from './message-of.js';
 
 const machine = { cores: 3, memoryBytes: 8 * 1024 ** 3, directory: '/data' };
@@ -292,7 +293,7 @@ describe('CONFIG REWRITE', () => {
     expect(readFileSync(path, 'utf8')).toBe('maxmemory 0\n');
   });
 
-  it('leaves no temporary file, keeps the mode, and makes a new file private', async () => {
+  it.runIf(HAS_FILE_MODES)('leaves no temporary file, keeps the mode, and makes a new file private', async () => {
     await start({ timeout: 5 }, path).rewrite(new Slices());
     expect(statSync(path).mode & 0o777).toBe(0o600);
     chmodSync(path, 0o640);

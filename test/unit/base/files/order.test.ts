@@ -1,6 +1,15 @@
 /** Sync order: a file before its rename, and the directory after it. */
 
-import fs, { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
+import fs, {
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
@@ -8,6 +17,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, expect, it, onTestFinished 
 import { NewFile } from '../../../../src/base/files/new-file.js';
 import { replaceFile } from '../../../../src/base/files/replace-file.js';
 import { makeDirectory } from '../../../../src/base/files/sync-directory.js';
+import { SYNCS_DIRECTORIES } from '../../../support/platform.js';
 
 const steps: string[] = [];
 const { openSync, fsyncSync, renameSync } = fs;
@@ -59,7 +69,8 @@ afterAll(() => replace({ openSync, fsyncSync, renameSync }, { open, rename }));
 
 let directory = '';
 beforeEach(() => {
-  directory = mkdtempSync(join(tmpdir(), 'ringshard-order-'));
+  // On macOS the temporary directory is behind a link.
+  directory = realpathSync(mkdtempSync(join(tmpdir(), 'ringshard-order-')));
   steps.length = 0;
 });
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
@@ -75,7 +86,7 @@ function recordedSteps(): string[] {
   );
 }
 
-it('syncs the file before the rename, and the directory after it', async () => {
+it.runIf(SYNCS_DIRECTORIES)('syncs the file before the rename, and the directory after it', async () => {
   const path = join(directory, 'users.acl');
   await replaceFile(path, [Buffer.from('user default on')]);
   expect(recordedSteps()).toEqual(['sync users.acl.new', 'rename users.acl.new users.acl', 'sync .']);
@@ -83,7 +94,7 @@ it('syncs the file before the rename, and the directory after it', async () => {
   expect(statSync(path).mode & 0o777).toBe(0o600);
 });
 
-it("replaces a symlink's target, keeps its mode and syncs its directory", async () => {
+it.runIf(SYNCS_DIRECTORIES)("replaces a symlink's target, keeps its mode and syncs its directory", async () => {
   mkdirSync(join(directory, 'real'));
   writeFileSync(join(directory, 'real', 'a.conf'), 'old', { mode: 0o640 });
   symlinkSync(join('real', 'a.conf'), join(directory, 'link.conf'));
@@ -93,7 +104,7 @@ it("replaces a symlink's target, keeps its mode and syncs its directory", async 
   expect(statSync(join(directory, 'real', 'a.conf')).mode & 0o777).toBe(0o640);
 });
 
-it('syncs the parent of every directory that it creates', () => {
+it.runIf(SYNCS_DIRECTORIES)('syncs the parent of every directory that it creates', () => {
   makeDirectory(join(directory, 'a', 'b', 'c'));
   expect(recordedSteps()).toEqual(['sync a/b', 'sync a', 'sync .']);
   steps.length = 0;
@@ -116,7 +127,7 @@ it("creates a directory although `mkdirSync` names it in Windows's long form, wh
   expect(statSync(join(directory, 'a', 'b')).isDirectory()).toBe(true);
 });
 
-it('NewFile syncs in the same order', () => {
+it.runIf(SYNCS_DIRECTORIES)('NewFile syncs in the same order', () => {
   new NewFile(join(directory, 'a')).finish();
   expect(recordedSteps()).toEqual(['sync a.new', 'rename a.new a', 'sync .']);
 });

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Logger, type LoggerOptions, type LogLevel } from '../../../../src/base/logger/index.js';
+import { HAS_POSIX_TOOLS } from '../../../support/platform.js';
 
 const LEVELS: readonly LogLevel[] = ['debug', 'verbose', 'notice', 'warning'];
 
@@ -95,15 +96,16 @@ it.each(['redis', 'json'])('has written every line when the process is killed (%
     import { Logger } from ${JSON.stringify(new URL('../../../../src/base/logger/logger.ts', import.meta.url).href)};
     const logger = new Logger({ format: ${JSON.stringify(format)} });
     for (let i = 0; i < 5000; i++) logger.notice('line ' + i, { filler: 'x'.repeat(100) });
-    process.kill(process.pid, 'SIGKILL');`;
-  const { stdout, signal } = spawnSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script], {
+    process.kill(process.pid, 'SIGKILL');
+    logger.notice('still alive');`;
+  const { stdout } = spawnSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script], {
     encoding: 'utf8',
     maxBuffer: 1 << 24,
   });
-  expect([signal, stdout.split('\n').length]).toEqual(['SIGKILL', 5001]);
+  expect(stdout.split('\n').length).toBe(5001);
 });
 
-it('does not block on a pipe that is never read', () => {
+it.runIf(HAS_POSIX_TOOLS)('does not block on a pipe that is never read', () => {
   const folder = mkdtempSync(join(tmpdir(), 'ringshard-log-'));
   const pipe = join(folder, 'pipe');
   execFileSync('mkfifo', [pipe]);

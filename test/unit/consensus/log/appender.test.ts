@@ -1,5 +1,5 @@
 /** The order of writes, syncs and answers, step by step. */
-import { constants } from 'node:os';
+import { getSystemErrorMap } from 'node:util';
 import { expect, it } from 'vitest';
 import type { LogAppend } from '../../../../src/consensus/log/batch.js';
 import { DiskLog, type LogSettings, openLog } from '../../../../src/consensus/log/disk-log.js';
@@ -330,7 +330,9 @@ it('keeps answered appends when a write of the acceptor finds no room', () => {
   bench.append('a', { entries: [entry(2, 'a')] });
   bench.run('write');
   expect(bench.log.lendEnd()).toBeDefined();
-  bench.log.failLent(4096, -constants.errno.ENOSPC);
+  // Node's numbers are not the system's on Windows.
+  const [errno = 0] = [...getSystemErrorMap()].find(([, [code]]) => code === 'ENOSPC') ?? [];
+  bench.log.failLent(4096, errno);
   bench.runAll();
   expect([bench.answers, bench.failures]).toEqual([['a'], [expect.stringContaining('ENOSPC')]]);
   bench.log.tryResume(() => {});

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { DiskLog, openLog } from '../../../../src/consensus/log/disk-log.js';
 import { NodeDisk } from '../../../../src/consensus/log/node-disk.js';
+import { HAS_FILE_MODES } from '../../../support/platform.js';
 import { appended, entry, INITIAL, textsOf } from '../../../support/simulated-disk/at-once.js';
 
 let directory: string;
@@ -77,7 +78,7 @@ it('refuses a path that is not a directory', async () => {
   await expect(NodeDisk.open(path)).rejects.toThrow(`${path}: can't be used for the log: EEXIST`);
 });
 
-it.skipIf(process.getuid?.() === 0)('a directory that can not be written is refused', async () => {
+it.runIf(HAS_FILE_MODES && process.getuid?.() !== 0)('a directory that can not be written is refused', async () => {
   chmodSync(directory, 0o500);
   await expect(NodeDisk.open(directory)).rejects.toThrow(`${directory}: can't be used for the log: EACCES`);
 });

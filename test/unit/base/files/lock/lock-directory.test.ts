@@ -11,12 +11,16 @@ import type { Owner } from '../../../../../src/base/files/lock/owner.js';
 import { startTimeOf } from '../../../../../src/base/files/lock/process.js';
 import { LockProcess } from '../../../../support/lock/lock-process.js';
 import { VirtualClock } from '../../../../support/lock/virtual-clock.js';
+import { HAS_UNIX_SOCKETS } from '../../../../support/platform.js';
 
 /** Each is PID 1 in its own container. */
 const CONTAINER_A: Partial<Owner> = { pid: 1, numbers: 'a', host: 'pod-a' };
 const CONTAINER_B: Partial<Owner> = { pid: 1, numbers: 'b', host: 'pod-b' };
 /** Shares a volume with this machine. */
 const REMOTE: Partial<Owner> = { pid: 1, numbers: 'r', host: 'far', system: 'r', isLocal: false };
+
+/** The claim, and the socket. Without that only heartbeats show that an owner lives, and the virtual clock sends none. */
+const FILES_PER_OWNER = HAS_UNIX_SOCKETS ? 2 : 1;
 
 let directory = '';
 let clock: VirtualClock;
@@ -46,7 +50,7 @@ async function other(here?: Partial<Owner>): Promise<LockProcess> {
 
 const lockFiles = () => readdirSync(directory).filter((name) => name !== 'lock');
 
-it('waits for an owner in another container, reports that once, and times out', async () => {
+it.runIf(HAS_UNIX_SOCKETS)('waits for an owner in another container, reports that once, and times out', async () => {
   await other(CONTAINER_A);
   const messages: string[] = [];
   const attempt = lock({ here: CONTAINER_B, onWait: (message) => messages.push(message) });
@@ -68,31 +72,34 @@ it('acquires the lock once the owner releases it', async () => {
 
 it.each([
   ['on this machine', {}],
-  ['in a container, always process 1', CONTAINER_A],
+  ...(HAS_UNIX_SOCKETS ? [['in a container, always process 1', CONTAINER_A] as const] : []),
 ])('does not wait for an owner that was killed %s', async (_, here) => {
   const process = await other(here);
   await process.kill();
   await lock({ here: here === CONTAINER_A ? { ...CONTAINER_A, numbers: 'later' } : {} });
   expect(clock.monotonic()).toBe(0);
   // The old owner's files are removed.
-  expect(lockFiles()).toHaveLength(2);
+  expect(lockFiles()).toHaveLength(FILES_PER_OWNER);
 });
 
-it('grants the lock to one of many contenders at a time, also after an owner was killed', async () => {
-  await (await other(CONTAINER_A)).kill();
-  let holders = 0;
-  const most: number[] = [];
-  const starts = Array.from({ length: 12 }, async (_, i) => {
-    const time = new VirtualClock(0);
-    const hold = await lock({ here: { ...CONTAINER_B, numbers: `b${i}` }, clock: time });
-    most.push(++holders);
-    await time.pause(0);
-    holders--;
-    hold.release();
-  });
-  await Promise.all(starts);
-  expect(most).toEqual(starts.map(() => 1));
-});
+it.runIf(HAS_UNIX_SOCKETS)(
+  'grants the lock to one of many contenders at a time, also after an owner was killed',
+  async () => {
+    await (await other(CONTAINER_A)).kill();
+    let holders = 0;
+    const most: number[] = [];
+    const starts = Array.from({ length: 12 }, async (_, i) => {
+      const time = new VirtualClock(0);
+      const hold = await lock({ here: { ...CONTAINER_B, numbers: `b${i}` }, clock: time });
+      most.push(++holders);
+      await time.pause(0);
+      holders--;
+      hold.release();
+    });
+    await Promise.all(starts);
+    expect(most).toEqual(starts.map(() => 1));
+  },
+);
 
 it('a remote owner loses the lock after ten silent seconds, and notices before it writes', async () => {
   const lost: string[] = [];
@@ -100,14 +107,14 @@ it('a remote owner loses the lock after ten silent seconds, and notices before i
   first.guard();
   // Simulate another machine, of which only the claim file is usable here.
   for (const name of readdirSync(directory)) if (name.endsWith('.socket')) rmSync(join(directory, name));
-  rmSync(join(directory, 'lock'));
+  rmSync(join(directory, 'lock'), { force: true });
   const second = await lock({ here: CONTAINER_B });
   expect(clock.monotonic()).toBeGreaterThanOrEqual(10_000);
   expect(() => first.guard()).toThrow('another process has taken the directory over');
   expect(lost).toHaveLength(1);
   first.release();
   second.guard();
-  expect(lockFiles()).toHaveLength(2);
+  expect(lockFiles()).toHaveLength(FILES_PER_OWNER);
 });
 
 it('a remote owner that sends heartbeats keeps the lock, regardless of its clock', async () => {
@@ -156,14 +163,14 @@ it.skipIf(spawnSync('unshare', [...CONTAINER.slice(1), 'true']).status !== 0)(
   },
 );
 
-it('works in a directory whose path is too long for a socket address', async () => {
+it.runIf(process.platform === 'linux')('works in a directory whose path is too long for a socket address', async () => {
   directory = join(directory, 'long-'.repeat(40));
   mkdirSync(directory);
   await other(CONTAINER_A);
   await expect(lock({ here: CONTAINER_B })).rejects.toThrow('in use by process 1 of host pod-a');
 });
 
-it('waits only briefly for another server in this process', async () => {
+it.runIf(HAS_UNIX_SOCKETS)('waits only briefly for another server in this process', async () => {
   await lock();
   await expect(lock()).rejects.toThrow(`in use by process ${process.pid}`);
   expect(clock.monotonic()).toBeLessThan(4000);

@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkWritable, ReportError, writeReport } from '../../../../../src/cli/load/report/index.js';
+import { HAS_SYMLINKS } from '../../../../support/platform.js';
 
 describe('report files', () => {
   let folder = '';
@@ -38,7 +39,7 @@ describe('report files', () => {
     expect(readdirSync(folder)).toEqual(['a.json']);
   });
 
-  it('are written through symbolic links', () => {
+  it.runIf(HAS_SYMLINKS)('are written through symbolic links', () => {
     mkdirSync(join(folder, 'real'));
     writeFileSync(join(folder, 'real', 'a.json'), 'old');
     symlinkSync(join(folder, 'real', 'a.json'), join(folder, 'link.json'));
