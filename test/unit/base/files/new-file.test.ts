@@ -71,7 +71,7 @@ it('removes only leftovers from a crash', () => {
   left('other.rdb.tmp');
   // Unfinished, but recent enough to be still in use.
   const young = temporaryName(path);
-  new NewFile(path, { temporary: young });
+  writeFileSync(young, '');
   const file = new NewFile(path);
   file.removeLeftovers();
   file.finish();

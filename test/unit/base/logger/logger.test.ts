@@ -74,7 +74,9 @@ describe('a log file', () => {
 
   it('is appended to, and reopened after rotation', () => {
     const file = join(folder, 'x.log');
-    new Logger({ file }).notice('one');
+    const earlier = new Logger({ file });
+    earlier.notice('one');
+    earlier.close();
     const logger = new Logger({ file });
     logger.notice('two');
     renameSync(file, `${file}.1`);

@@ -1,3 +1,4 @@
+import { sep } from 'node:path';
 import { expect, it } from 'vitest';
 import { type ConfigOptions, configOf } from '../../../../src/config/index.js';
 import { describePersistence } from '../../../../src/lifecycle/durability/stored-data.js';
@@ -17,5 +18,5 @@ it.each<[ConfigOptions, string]>([
     'in the log in /data/appendonlydir (appendfsync always); on all nodes of the cluster (3 to begin with)',
   ],
 ])('%j', (options, text) => {
-  expect(describePersistence(configOf(options, machine).config)).toBe(`data is kept ${text}`);
+  expect(describePersistence(configOf(options, machine).config)).toBe(`data is kept ${text.replaceAll('/', sep)}`);
 });

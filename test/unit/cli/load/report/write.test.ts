@@ -58,11 +58,13 @@ describe('report files', () => {
       return 'none';
     };
     writeFileSync(join(folder, 'file'), '');
+    // Windows does not tell a file in the path from a missing directory.
+    const throughFile = process.platform === 'win32' ? 'no such directory' : ': a part of the path is no directory';
     for (const action of [checkWritable, (path: string) => writeReport(path, 'text')]) {
       const missing = join(folder, 'nowhere', 'a.json');
       expect(complaint(missing, action)).toBe(`can't write ${JSON.stringify(missing)}: there is no such directory`);
       expect(complaint(folder, action)).toBe(`can't write ${JSON.stringify(folder)}: it is a directory`);
-      expect(complaint(join(folder, 'file', 'a.json'), action)).toMatch(/: a part of the path is no directory$/);
+      expect(complaint(join(folder, 'file', 'a.json'), action)).toContain(throughFile);
       expect(complaint('', action)).toBe(`can't write "": the name is empty`);
     }
     expect(readdirSync(folder)).toEqual(['file']);
