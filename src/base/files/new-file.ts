@@ -82,8 +82,11 @@ export class NewFile {
     for (const other of readdirSync(directory)) {
       if (!other.startsWith(name) || !TEMPORARY_SUFFIX.test(other.slice(name.length))) continue;
       const path = join(directory, other);
-      const written = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? now;
-      if (now - written > LEFTOVER_AGE_MS) rmSync(path, { force: true });
+      try {
+        if (now - statSync(path).mtimeMs > LEFTOVER_AGE_MS) rmSync(path);
+      } catch {
+        // It may be gone. Windows lists a removed file that is still open, such as a download's, but denies access to it.
+      }
     }
   }
 

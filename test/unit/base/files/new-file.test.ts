@@ -80,6 +80,15 @@ it('removes only leftovers from a crash', () => {
   );
 });
 
+it('leaves a leftover that it cannot remove', () => {
+  mkdirSync(`${path}.tmp`);
+  utimesSync(`${path}.tmp`, 1, 1);
+  const file = new NewFile(path);
+  file.removeLeftovers();
+  file.finish();
+  expect(readdirSync(directory).sort()).toEqual(['dump.rdb', 'dump.rdb.tmp']);
+});
+
 it('does not close its descriptor twice when the rename fails', () => {
   mkdirSync(join(directory, 'taken', 'by'), { recursive: true });
   const file = new NewFile(join(directory, 'taken'));
