@@ -12,8 +12,8 @@ import { VERSION } from '../version.js';
 import { EXIT_RUNTIME, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
 import { PidFile } from './pid-file.js';
+import { raise } from './shared/signals.js';
 import { shrinkHeapWhenIdle } from './shrink-heap.js';
-import { raise } from './signals.js';
 import { StopSignals } from './stop-signals.js';
 
 export async function serve(config: Config, file: string | undefined, warnings: readonly string[]): Promise<void> {

@@ -7,7 +7,7 @@ import type { Logger } from '../base/logger/index.js';
 import type { Config } from '../config/index.js';
 import type { Server } from '../lifecycle/server.js';
 import { EXIT_RUNTIME } from './fail.js';
-import { STOP_SIGNALS } from './signals.js';
+import { STOP_SIGNALS } from './shared/signals.js';
 
 export interface StopSignalsOptions {
   readonly config: () => Config;

@@ -3,8 +3,8 @@
 import { readFileSync } from 'node:fs';
 import { systemErrorText } from '../../config/error.js';
 import { plainBytes } from '../../config/text/text-file.js';
+import { STOP_SIGNALS } from '../shared/signals.js';
 import { UsageError } from '../shared/usage-error.js';
-import { STOP_SIGNALS } from '../signals.js';
 import type { LoadRequest, Output } from './options/request.js';
 import type { TraceOption } from './options/trace-of.js';
 import {

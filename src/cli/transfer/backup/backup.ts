@@ -12,7 +12,7 @@ import { COVERAGE_FIELD } from '../../../lifecycle/snapshot/file.js';
 import { readHead } from '../../../lifecycle/snapshot/load/head.js';
 import { compileEngine } from '../../../shards/wasm/load.js';
 import type { Dialer } from '../../shared/dialer.js';
-import { raise, STOP_SIGNALS } from '../../signals.js';
+import { raise, STOP_SIGNALS } from '../../shared/signals.js';
 import type { Address } from '../address.js';
 import { FileSource } from '../file-source.js';
 import { Link } from '../link.js';

@@ -9,7 +9,7 @@
  * whatever has happened.
  */
 import { EXIT_RUNTIME } from '../../fail.js';
-import { STOP_SIGNALS } from '../../signals.js';
+import { STOP_SIGNALS } from '../../shared/signals.js';
 import type { Address } from '../address.js';
 import { Link } from '../link.js';
 import { Destination } from './destination.js';

@@ -46,7 +46,7 @@ describe('--values', () => {
   });
 
   it('takes whole files on request, and where nothing gives a size', () => {
-    const folder = folderOf({ a: '{}', 'b/c': '[1, 2]', empty: '', '.git/config': 'hidden' });
+    const folder = folderOf({ a: '{}', 'b/c': '[1, 2]', empty: '', '.git/config': 'hidden', 'b/Thumbs.db': 'x' });
     expect(new Set(valuesOf(30, '--values', folder, '-d', 'files').map(String))).toEqual(new Set(['{}', '[1, 2]']));
     expect(planOf(URL, '--values', folder).workload.values).toEqual({ kind: 'files', least: 2, most: 6 });
   });
