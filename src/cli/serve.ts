@@ -12,6 +12,7 @@ import { VERSION } from '../version.js';
 import { EXIT_RUNTIME, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
 import { PidFile } from './pid-file.js';
+import { raise } from './shared/signals.js';
 import { shrinkHeapWhenIdle } from './shrink-heap.js';
 import { StopSignals } from './stop-signals.js';
 
@@ -141,10 +142,7 @@ function reloadOnSignal(server: Server, log: Logger): void {
 function exit(pidFile: PidFile, log: Logger, exitCode: number, signal?: NodeJS.Signals): never {
   pidFile.remove();
   log.close();
-  if (signal !== undefined) {
-    // Re-raise the signal, because process.exit() is unsafe while threads are loading. Only PID 1 survives this.
-    process.removeAllListeners(signal);
-    process.kill(process.pid, signal);
-  }
+  // process.exit() is unsafe while threads are loading.
+  if (signal !== undefined) raise(signal);
   process.exit(exitCode);
 }

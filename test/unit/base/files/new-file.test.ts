@@ -71,13 +71,22 @@ it('removes only leftovers from a crash', () => {
   left('other.rdb.tmp');
   // Unfinished, but recent enough to be still in use.
   const young = temporaryName(path);
-  new NewFile(path, { temporary: young });
+  writeFileSync(young, '');
   const file = new NewFile(path);
   file.removeLeftovers();
   file.finish();
   expect(readdirSync(directory).sort()).toEqual(
     ['dump.rdb', 'dump.rdb.old.tmp', 'other.rdb.tmp', basename(young)].sort(),
   );
+});
+
+it('leaves a leftover that it cannot remove', () => {
+  mkdirSync(`${path}.tmp`);
+  utimesSync(`${path}.tmp`, 1, 1);
+  const file = new NewFile(path);
+  file.removeLeftovers();
+  file.finish();
+  expect(readdirSync(directory).sort()).toEqual(['dump.rdb', 'dump.rdb.tmp']);
 });
 
 it('does not close its descriptor twice when the rename fails', () => {

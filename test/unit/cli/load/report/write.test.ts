@@ -12,6 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { checkWritable, ReportError, writeReport } from '../../../../../src/cli/load/report/index.js';
+import { HAS_SYMLINKS } from '../../../../support/platform.js';
 
 describe('report files', () => {
   let folder = '';
@@ -38,7 +39,7 @@ describe('report files', () => {
     expect(readdirSync(folder)).toEqual(['a.json']);
   });
 
-  it('are written through symbolic links', () => {
+  it.runIf(HAS_SYMLINKS)('are written through symbolic links', () => {
     mkdirSync(join(folder, 'real'));
     writeFileSync(join(folder, 'real', 'a.json'), 'old');
     symlinkSync(join(folder, 'real', 'a.json'), join(folder, 'link.json'));
@@ -57,11 +58,13 @@ describe('report files', () => {
       return 'none';
     };
     writeFileSync(join(folder, 'file'), '');
+    // Windows does not tell a file in the path from a missing directory.
+    const throughFile = process.platform === 'win32' ? 'no such directory' : ': a part of the path is no directory';
     for (const action of [checkWritable, (path: string) => writeReport(path, 'text')]) {
       const missing = join(folder, 'nowhere', 'a.json');
       expect(complaint(missing, action)).toBe(`can't write ${JSON.stringify(missing)}: there is no such directory`);
       expect(complaint(folder, action)).toBe(`can't write ${JSON.stringify(folder)}: it is a directory`);
-      expect(complaint(join(folder, 'file', 'a.json'), action)).toMatch(/: a part of the path is no directory$/);
+      expect(complaint(join(folder, 'file', 'a.json'), action)).toContain(throughFile);
       expect(complaint('', action)).toBe(`can't write "": the name is empty`);
     }
     expect(readdirSync(folder)).toEqual(['file']);
