@@ -1,5 +1,4 @@
 /** Executes a parsed run, sweep or compare command, writes its reports and returns the exit code. */
-
 import { readFileSync } from 'node:fs';
 import { systemErrorText } from '../../config/error.js';
 import { plainBytes } from '../../config/text/text-file.js';

@@ -33,9 +33,10 @@ export function routeOf(key: string): string {
 
 function filesIn(folder: string): string[] {
   if (!existsSync(folder) || folder.endsWith('.segments')) return [];
-  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) =>
-    entry.isDirectory() ? filesIn(join(folder, entry.name)) : join(folder, entry.name),
-  );
+  // On some volumes, macOS keeps a file's attributes in a second one, `._NAME`.
+  return readdirSync(folder, { withFileTypes: true })
+    .filter(({ name }) => !name.startsWith('._'))
+    .flatMap((entry) => (entry.isDirectory() ? filesIn(join(folder, entry.name)) : join(folder, entry.name)));
 }
 
 export class Build implements BuildFacts {
