@@ -5,8 +5,18 @@ import type { Serializer } from '../embed/cache-options.js';
 /** The text of devalue is JSON too, so without this each format would be misread as the other. */
 const MARK = 'devalue:';
 
-// devalue would return a Uint8Array, and store all the memory that the Buffer is a part of.
-const REDUCERS = { Buffer: (value: unknown): unknown => Buffer.isBuffer(value) && [value.toString('base64')] };
+/** devalue would store it as its base class. Names are compared, since a test runner has its own Array, Map and so on. */
+function refuseSubclass(value: unknown): void {
+  const base = /^\[object (Array|Map|Set|Date|RegExp)]$/.exec(Object.prototype.toString.call(value))?.[1];
+  const name = base && (value as object).constructor.name;
+  if (name !== base) throw new TypeError(`typedSerializer cannot store a ${name}, which is a subclass of ${base}`);
+}
+
+const REDUCERS = {
+  // devalue would return a Uint8Array, and store all the memory that the Buffer is a part of.
+  Buffer: (value: unknown): unknown => Buffer.isBuffer(value) && [value.toString('base64')],
+  Subclass: (value: unknown): unknown => typeof value === 'object' && refuseSubclass(value),
+};
 const REVIVERS = { Buffer: ([text]: [string]): Buffer => Buffer.from(text, 'base64') };
 
 /** Keeps Dates, Maps, Sets, BigInts, Buffers, `undefined` and cycles. It refuses functions and instances of classes. */

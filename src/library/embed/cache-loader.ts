@@ -73,8 +73,8 @@ export class Loader {
     return [undefined, value];
   }
 
-  /** The value is stored only if the entry has a token. */
-  async run<T>(call: Call<T>, entry: Entry<string>, mayRepeat = true): Promise<T> {
+  /** The value is stored only if the entry has a token. A second load gets the tags that the first one has added. */
+  async run<T>(call: Call<T>, entry: Entry<string>, addedBefore?: Tags): Promise<T> {
     const [{ key, options }, [, staleText, token]] = [call, entry];
     const began = performance.now();
     const loaded = await this.#load(call, entry);
@@ -87,14 +87,15 @@ export class Loader {
           await this.#store(call, entry, text, loaded, began);
           return value;
         }
-        if (mayRepeat) next = await this.#leaseAgain(call, token, loaded.addedTags);
-        else report(this.#backend, new Error(`${key} was not stored, since each load has added new tags`), options);
+        if (addedBefore === undefined) next = await this.#leaseAgain(call, token, loaded.addedTags);
+        else if (!hasAll(addedBefore, loaded.addedTags))
+          report(this.#backend, new Error(`${key} was not stored, since each load has added new tags`), options);
       }
     } catch (error) {
       if (this.#backend.isTolerable(error)) tellCaller(this.#backend, error, options);
       else report(this.#backend, error, options);
     }
-    if (next !== undefined) return next[2] === null ? value : this.run(call, next, false);
+    if (next !== undefined) return next[2] === null ? value : this.run(call, next, loaded.addedTags);
     // The load has shown that the stale value is outdated, and the next refresh would not replace it either.
     const isDropped = staleText !== null && (await drop(this.#backend, key));
     if (!isDropped) await this.#backend.release(key, token);

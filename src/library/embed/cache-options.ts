@@ -69,13 +69,15 @@ const staleMsOf = rememberLast(msOf);
 export const leaseMsOf = ({ lease = LEASE_MS }: CachedOptions): number => checkedLeaseMs(lease);
 
 export function checkOptions(options: CachedOptions): void {
+  // Other libraries take a time to live in this place.
+  if (typeof options !== 'object') throw new TypeError(`expected options such as { ttl }, but got ${String(options)}`);
   const { ttl, stale = 0 } = options;
   if (staleMsOf(stale) !== 0 && ttl === undefined) throw new TypeError('stale needs a ttl');
   if (ttl !== undefined) ttlMsOf(ttl);
   leaseMsOf(options);
 }
 
-export function expiryWords(options: EntryOptions): string[] {
+function expiryWords(options: EntryOptions): string[] {
   checkOptions(options);
   const { ttl, stale = 0 } = options;
   if (ttl === undefined) return [];

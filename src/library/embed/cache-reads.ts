@@ -24,9 +24,17 @@ const isWord = (name: unknown): name is string => typeof name === 'string' || Bu
  */
 export const wordOf = (name: unknown): string => (isWord(name) ? name : String(name ?? ''));
 
+/** Refuses what would make different keys one. */
+export function checkedKey(name: unknown): string {
+  const key = wordOf(name);
+  if (key === name || (name !== undefined && name !== null && key !== '[object Object]')) return key;
+  throw new TypeError(`expected a key, but got ${name}`);
+}
+
 /** Untyped callers also give one tag, a Set or nested arrays. Spreading a string would make a tag of each letter. */
 export function givenTags(tags: string | Tags): readonly unknown[] {
   if (tags === undefined || tags === null) throw new TypeError(`expected tags, but got ${tags}`);
+  if (Object.hasOwn(Object(tags), 'tags')) throw new TypeError('expected tags, but got an object that has them');
   const isOne = isWord(tags) || typeof tags !== 'object' || !(Symbol.iterator in tags);
   return isOne ? [tags] : [...tags].flat();
 }

@@ -8,13 +8,13 @@ import {
   type CachedOptions,
   checkOptions,
   type EntryOptions,
-  expiryWords,
   type InvalidateOptions,
   type Load,
+  loadedOf,
   NO_TAGS,
   type Serializer,
 } from './cache-options.js';
-import { EntryReader, tagList, wordOf } from './cache-reads.js';
+import { checkedKey, EntryReader, tagList } from './cache-reads.js';
 
 /** Counts since the cache was made, and its present state. */
 export interface CacheStats {
@@ -86,12 +86,12 @@ export class Cache {
   }
 
   async #tracedCached<T>(key: string, options: CachedOptions, load: Load<T>): Promise<T> {
-    const event: CacheEvent = { operation: 'cached', key: wordOf(key), tags: tagsOf(options) };
+    const event: CacheEvent = { operation: 'cached', key: checkedKey(key), tags: tagsOf(options) };
     return traced(event, () => this.#cached(key, { ...options, tags: event.tags }, load, event));
   }
 
   async #cached<T>(name: string, given: CachedOptions, load: Load<T>, event?: CacheEvent): Promise<T> {
-    const [key, tags] = [wordOf(name), tagsOf(given)];
+    const [key, tags] = [checkedKey(name), tagsOf(given)];
     const options = tags === (given.tags ?? NO_TAGS) ? given : { ...given, tags };
     checkOptions(options);
     options.signal?.throwIfAborted();
@@ -122,7 +122,7 @@ export class Cache {
 
   /** Returns the key's value if it is fresh and has the tags. If the server is unavailable, there is none. */
   async get<T = unknown>(key: string, options: Pick<CachedOptions, 'tags'> = {}): Promise<T | undefined> {
-    const [name, tags] = [wordOf(key), tagsOf(options)];
+    const [name, tags] = [checkedKey(key), tagsOf(options)];
     const event: CacheEvent = { operation: 'get', key: name, tags };
     return traced(event, async () => {
       const kept = this.#local?.get(name, tags);
@@ -133,32 +133,45 @@ export class Cache {
     });
   }
 
-  /** Replaces the key's value, and ends a load that has begun. Returns false if it has only removed the old value. */
+  /**
+   * Replaces the key's value, and ends a load that has begun. Returns false if it has only removed the old value, and
+   * rejects like `delete` if that fails too.
+   */
   async set(key: string, value: unknown, options: EntryOptions = {}): Promise<boolean> {
-    const [name, tags, expiry] = [wordOf(key), tagsOf(options), expiryWords(options)];
+    checkOptions(options);
+    const loaded = loadedOf(value, options);
+    const [name, tags] = [checkedKey(key), [...tagsOf(options), ...loaded.addedTags]];
     return traced({ operation: 'set', key: name, tags }, async () => {
-      const [text] = this.#loader.serialize(value, {});
-      const tagWords = tags.length === 0 ? [] : ['TAGS', ...tags];
-      try {
-        if (text === undefined) await this.#backend.delete(name);
-        else await this.#backend.replace(['CACHE.SET', name, text, ...expiry, ...tagWords]);
-        return text !== undefined;
-      } catch (error) {
-        this.#tolerate(error, {});
-        return false;
+      const [text] = this.#loader.serialize(loaded.value, {});
+      if (text !== undefined && loaded.expiry !== undefined) {
+        try {
+          await this.#backend.replace([
+            'CACHE.SET',
+            name,
+            text,
+            ...loaded.expiry,
+            ...(tags.length === 0 ? [] : ['TAGS', ...tags]),
+          ]);
+          return true;
+        } catch (error) {
+          this.#tolerate(error, {});
+        }
       }
+      await this.#backend.delete(name);
+      return false;
     });
   }
 
   /** Deletes a key, like an invalidation. Returns whether it had a value, or was being loaded. */
   async delete(key: string): Promise<boolean> {
-    const name = wordOf(key);
+    const name = checkedKey(key);
     return traced({ operation: 'delete', key: name, tags: NO_TAGS }, () => this.#backend.delete(name));
   }
 
   /** Deletes all keys that have one of the tags, at once. A load that has begun is not stored. */
-  async invalidate(tags: string | readonly string[], { stale = false }: InvalidateOptions = {}): Promise<void> {
-    const names = tagList(tags);
+  async invalidate(tags: string | readonly string[], options: InvalidateOptions = {}): Promise<void> {
+    if (typeof options === 'string') throw new TypeError('expected several tags in an array');
+    const [names, { stale = false }] = [tagList(tags), options];
     if (names.length === 0) return;
     await traced({ operation: 'invalidate', key: undefined, tags: names }, async () => {
       await this.#backend.invalidate(names, stale);

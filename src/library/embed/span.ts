@@ -6,7 +6,7 @@ export type Span = number | string;
 
 /** Converts to milliseconds. Throws a RangeError if the duration is invalid. */
 export function msOf(span: Span): number {
-  const ms = typeof span === 'number' ? Math.round(span) : parseDuration(span);
+  const ms = typeof span === 'number' ? Math.round(span) : parseDuration(String(span));
   if (ms === undefined || !Number.isSafeInteger(ms) || ms < 0) {
     throw new RangeError(`'${span}' is no span of time: expected milliseconds or ${DURATION_EXPECTED}`);
   }

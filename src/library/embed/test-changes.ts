@@ -15,7 +15,8 @@ interface TestChanges {
 /** Global, since a test runner may load this module twice. */
 const SHARED: unique symbol = Symbol.for('ringshard.testChanges');
 const globals = globalThis as { [SHARED]?: TestChanges };
-globals[SHARED] ??= { skippedMs: 0, restores: 0, followers: new Set() };
+// Jest deletes the members of global objects after a test file, unless they are sealed.
+globals[SHARED] ??= Object.seal({ skippedMs: 0, restores: 0, followers: new Set<() => void>() });
 
 export const testChanges: TestChanges = globals[SHARED];
 

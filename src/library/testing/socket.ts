@@ -43,6 +43,8 @@ export class DropInSocket extends EventEmitter {
   /** Written while it was connecting. */
   readonly #early: Uint8Array[] = [];
   #corked: Uint8Array[] | undefined;
+  /** The client has ended it, and awaits no reply. ioredis then keeps a timer until it hears of the close. */
+  #isFinished = false;
   #timer: NodeJS.Timeout | undefined;
   #idleTimer: NodeJS.Timeout | undefined;
 
@@ -94,7 +96,7 @@ export class DropInSocket extends EventEmitter {
   }
 
   override emit(event: string, ...args: unknown[]): boolean {
-    return !this.#servers.hasEnded && super.emit(event, ...args);
+    return (!this.#servers.hasEnded || (this.#isFinished && event === 'close')) && super.emit(event, ...args);
   }
 
   readonly #receive = (bytes: Buffer): void => {
@@ -135,6 +137,7 @@ export class DropInSocket extends EventEmitter {
     const connection = this.#connection;
     if (connection === undefined) return this.destroy();
     this.writable = false;
+    this.#isFinished = !connection.isBusy;
     if (connection.client.connection.isAsleep) return this.destroy();
     connection.client.mayBlock = false;
     connection.end();

@@ -14,7 +14,7 @@ describe.each(Object.entries(CLIENTS))('with %s', (_, open) => {
   it('keys and tags may be numbers and other objects, as with ioredis', async () => {
     const client = await open(server().port);
     const [cache, store] = [createCache(client, PATIENT), new KeyvStore(client, PATIENT)];
-    for (const name of [42, 42n, true, { toString: () => 'id' }, Buffer.from('ö'), undefined, null] as never[]) {
+    for (const name of [42, 42n, true, { toString: () => 'id' }, Buffer.from('ö')] as never[]) {
       const read = (value: number) => cache.cached(name, { tags: [name] }, () => value);
       const removals = [
         () => cache.invalidate([name]),
@@ -42,6 +42,12 @@ describe.each(Object.entries(CLIENTS))('with %s', (_, open) => {
       () => cache.cached('other', { tags: many }, () => 1),
       () => cache.cached('other', { lease: 2 ** 52 }, () => 1),
       () => cache.cached('other', undefined as never, () => 1),
+      () => cache.cached({ id: 1 } as never, {}, () => 1),
+      () => cache.cached(undefined as never, {}, () => 1),
+      () => cache.cached('other', '5m' as never, () => 1),
+      () => cache.set('other', 1, 1000 as never),
+      () => cache.invalidate({ tags: ['t'] } as never),
+      () => cache.invalidate('t', 'u' as never),
       () => cache.get('other', { tags: [long] }),
       () => cache.set('other', 1, { tags: many }),
     ];

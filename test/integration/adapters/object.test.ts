@@ -63,6 +63,13 @@ describe.each([false, true])('get, set and delete (local: %s)', (local) => {
       expect([await cache.set('k', 'old'), await set(), await cache.get('k')]).toEqual([true, false, undefined]);
     await expect(cache.set('k', 1, { stale: '1h' })).rejects.toThrow('stale needs a ttl');
   });
+
+  it('do not resolve while other caches can read the old value', async () => {
+    const cache = cacheWith({ local, invalidationTimeout: 300 });
+    await cache.set('k', 'old');
+    for (const command of ['cache.set', 'unlink']) server().faults.failNext('READONLY no', { command, times: 1000 });
+    await expect(cache.set('k', 'new')).rejects.toThrow('the invalidation has failed');
+  });
 });
 
 describe('typedSerializer', () => {
@@ -85,13 +92,16 @@ describe('typedSerializer', () => {
     expect(await server().client().call('STRLEN', 'k')).toBeLessThan(250);
   });
 
-  it('returns an instance of a class as it is, and says why it is not stored', async () => {
-    const [onError, row] = [vi.fn(), new (class Row {})()];
+  it.each([
+    ['non-POJO', new (class Row {})()],
+    ['subclass of Array', { rows: new (class Rows extends Array {})() }],
+  ])('returns a %s as it is, and says why it is not stored', async (text, row) => {
+    const onError = vi.fn();
     const cache = cacheWith({ ...typed, onError });
     expect(await cache.cached('k', {}, () => row)).toBe(row);
     expect([await server().client().exists('k'), String(onError.mock.calls)]).toEqual([
       0,
-      expect.stringContaining('non-POJO'),
+      expect.stringContaining(text),
     ]);
   });
 
@@ -177,7 +187,7 @@ describe("a loader's options", () => {
       return withOptions(read, { tags: ['price'] });
     };
     await cache.cached('k', {}, load);
-    expect(await cache.get('k')).toBe(overtaken === 1 ? 'new' : undefined);
+    expect([await cache.get('k'), cache.stats().errors]).toEqual([overtaken === 1 ? 'new' : undefined, 0]);
   });
 
   it.each([
