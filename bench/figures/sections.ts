@@ -1,5 +1,7 @@
 /** The sections of docs/performance.md. One whose parts are not stored is empty. */
+
 import { KEYS } from '../scripts/workloads.js';
+import { SELECTIONS } from '../search/selective.js';
 import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText, formatNumber, formatRatio } from '../support/format.js';
 import { FLOOR, OURS } from '../types/context.js';
@@ -174,11 +176,13 @@ function typesSection({ types, 'json-long': long }: Stored): string {
 }
 
 function searchSection({ search }: Stored): string {
-  const scans = ['flat/clustered', 'flat/noise', 'hnsw/clustered', 'hnsw/noise'].map((id) => [
-    id.replace(/(.*)\//, (_, kind: string) => `${kind.toUpperCase()}, `),
-    ...['time', 'cpu'].map((kind) => againstCell(figureOf(search, `knn/${id}/${kind}`))),
-    valueCell(search, `knn/${id}/recall`),
-  ]);
+  const scans = ['flat/clustered', 'flat/noise', 'hnsw/clustered', 'hnsw/unequal', 'hnsw/sparse', 'hnsw/noise'].map(
+    (id) => [
+      id.replace(/(.*)\//, (_, kind: string) => `${kind.toUpperCase()}, `),
+      ...['time', 'cpu'].map((kind) => againstCell(figureOf(search, `knn/${id}/${kind}`))),
+      valueCell(search, `knn/${id}/recall`),
+    ],
+  );
   const graphs = (search?.metrics ?? [])
     .filter(({ id }) => /^graph\/\d+\/time$/.test(id))
     .map(({ id, label }) => [
@@ -191,10 +195,10 @@ function searchSection({ search }: Stored): string {
   const others = [
     ['HSET until searchable, against VADD: FLAT', againstCell(figureOf(search, 'load/flat/rate'))],
     ['the same for HNSW', againstCell(figureOf(search, 'load/hnsw/rate'))],
-    [
-      'a TAG query with 10 matches, against a tenth of the documents',
-      againstCell(figureOf(search, 'tag/time', OURS, 'tenth')),
-    ],
+    ...Object.entries(SELECTIONS).map(([id, { label }]) => [
+      `the time for ${label}, against a tenth of the documents`,
+      againstCell(figureOf(search, `${id}/time`, OURS, 'tenth')),
+    ]),
     [
       "others' longest GET beside searches of a FLAT field, against VSIM on a thread",
       againstCell(figureOf(search, 'wait/flat/time')),
@@ -204,7 +208,7 @@ function searchSection({ search }: Stored): string {
     '## Search',
     introduced(
       `The 10 nearest vectors, against Redis's exact scan, \`VSIM ... TRUTH\`. The vectors are [synthetic](methods.md#search).
-Clustered ones vary along few directions. Noise is the worst case for a field declared HNSW.`,
+Clustered ones vary along few directions, and unequal ones along few axes. Noise is the worst case for a field declared HNSW.`,
       tableOf(['', 'time', 'CPU time', 'recall'], scans),
     ),
     introduced(

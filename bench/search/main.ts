@@ -9,7 +9,7 @@ import { redisCommand } from '../support/servers.js';
 import { judge, type Limits, shareOf, type Target, targetTable, timesFaster } from '../support/targets.js';
 import { GRAPH_EFFORTS, measureGraph, measureScans } from './nearest.js';
 import { COMMAND_LINE } from './options.js';
-import { measureTag } from './tag.js';
+import { measureSelections, SELECTIONS } from './selective.js';
 
 const percent = (atLeast: number, aim: number): Limits => ({ of: 'value', better: 'higher', atLeast, aim });
 const target = (text: string, figure: string, limits: Limits): Target => ({
@@ -24,9 +24,14 @@ const TARGETS: readonly Target[] = [
   target('KNN, FLAT: recall in %', 'knn/flat/clustered/recall', percent(99.9, 100)),
   target('KNN, HNSW, clustered: time', 'knn/hnsw/clustered/time', shareOf(0.12, 0.05)),
   target('KNN, HNSW, clustered: recall in %', 'knn/hnsw/clustered/recall', percent(98, 99)),
+  target('KNN, HNSW, unequal variances: recall in %', 'knn/hnsw/unequal/recall', percent(98, 99.5)),
+  target('KNN, HNSW, sparse: recall in %', 'knn/hnsw/sparse/recall', percent(93, 97)),
   target('loading, FLAT', 'load/flat/rate', timesFaster(10, 30)),
   target('loading, HNSW', 'load/hnsw/rate', timesFaster(10, 30)),
-  { ...target('TAG: time against a tenth of the documents', 'tag/time', shareOf(1.5, 1)), peer: 'tenth' },
+  ...Object.entries(SELECTIONS).map(([id, { label }]) => ({
+    ...target(`${label}: time against a tenth of the documents`, `${id}/time`, shareOf(1.5, 1.1)),
+    peer: 'tenth',
+  })),
 ];
 
 await runBenchmark(COMMAND_LINE, async (options) => {
@@ -36,7 +41,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const metrics = new Metrics();
   const context = { options, metrics, redis: hasVectorSets ? peers.redisPeers.map((peer) => redisCommand(peer)) : [] };
   await metrics.attempt('knn, load, wait', () => measureScans(context));
-  if (matchesFilter(only, 'tag')) await metrics.attempt('tag', () => measureTag(context));
+  if (matchesFilter(only, 'tag')) await metrics.attempt('tag', () => measureSelections(context));
   if (matchesFilter(only, 'graph')) await metrics.attempt('graph', () => measureGraph(context));
   const verdicts = judge(metrics, TARGETS).filter(({ measured }) => measured !== undefined);
   publish(

@@ -8,7 +8,13 @@ const INNER_DIRECTIONS = 24;
 const NOISE_DIRECTIONS = 9;
 const POOL = 1 << 20;
 /** The lengths of a vector's parts, beside its cluster's centre with length 1. */
-const SHAPES = { clustered: { inner: 0.8, noise: 0.4 }, noise: { inner: 0, noise: 1 } };
+const CLUSTERED = { inner: 0.8, noise: 0.4 };
+const NOISE = { inner: 0, noise: 1 };
+/** In the shape `unequal`, the standard deviation of axis n is n to the power of minus this. */
+const DECAY = 0.8;
+/** The shape `sparse` has this many words in a text, and this many topics. */
+const WORDS = 40;
+const TOPICS = 100;
 
 function addScaled(sum: Float32Array, part: Float32Array, factor: number): void {
   for (let i = 0; i < sum.length; i++) sum[i] = (sum[i] as number) + factor * (part[i] as number);
@@ -25,7 +31,7 @@ export const bytesOf = (vector: Float32Array): Uint8Array =>
 
 /** Returns a source of vectors, which is the same in every run. */
 function generator(shape: string, dimensions: number): () => Float32Array {
-  const { inner, noise } = SHAPES[shape as keyof typeof SHAPES];
+  const { inner, noise } = shape === 'clustered' ? CLUSTERED : NOISE;
   const random = new Random(1);
   const uniform = () => (random.word() + 1) / 2 ** 32;
   const normal = () => Math.sqrt(-2 * Math.log(uniform())) * Math.cos(2 * Math.PI * uniform());
@@ -36,11 +42,28 @@ function generator(shape: string, dimensions: number): () => Float32Array {
     centre: direction(),
     directions: Array.from({ length: inner === 0 ? 0 : INNER_DIRECTIONS }, () => direction()),
   }));
-  return () => {
+  const clustered = (): Float32Array => {
     const { centre, directions } = random.pick(clusters);
     const vector = centre.slice();
     for (const one of directions) addScaled(vector, one, (normal() * inner) / Math.sqrt(INNER_DIRECTIONS));
     for (let i = 0; i < NOISE_DIRECTIONS; i++) addScaled(vector, direction(), noise / Math.sqrt(NOISE_DIRECTIONS));
+    return vector;
+  };
+  const deviations = Float32Array.from({ length: dimensions }, (_, i) => (1 + i) ** -DECAY);
+  const unequal = (): Float32Array => direction().map((x, i) => x * (deviations[i] as number));
+  // Counts of words by Zipf's law. Half of them are ranked by the text's topic.
+  const sparse = (): Float32Array => {
+    const vector = new Float32Array(dimensions);
+    const topic = Math.floor((random.below(TOPICS) * dimensions) / TOPICS);
+    for (let i = 0; i < WORDS; i++) {
+      const axis = (Math.floor(dimensions ** uniform()) + (i % 2) * topic) % dimensions;
+      vector[axis] = Math.hypot(vector[axis] as number, 1);
+    }
+    return vector;
+  };
+  const draw = { unequal, sparse }[shape] ?? clustered;
+  return () => {
+    const vector = draw();
     addScaled(vector, vector, 1 / Math.sqrt(dot(vector, vector)) - 1);
     return vector;
   };

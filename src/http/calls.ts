@@ -1,5 +1,6 @@
 /** Runs a request's commands on an in-process client, one after the other or as a transaction. */
 
+import type { Socket } from 'node:net';
 import type { User } from '../acceptor/acl/user.js';
 import { type InProcessClient, WORDS_AT_ONCE } from '../acceptor/clients/in-process/client.js';
 import { type Reply, ReplyError } from '../acceptor/clients/in-process/reply-parser.js';
@@ -13,19 +14,27 @@ interface CallOptions {
   readonly user: User;
   readonly isAtomic: boolean;
   readonly wantsBytes: boolean;
+  readonly socket: Socket;
 }
+
+/** A search may take long, and ends with its request. */
+const isSearch = ([name]: readonly Word[]): boolean => /^ft\.search$/i.test(String(name));
 
 /** The commands must have passed `checkCommand`, because they may share a connection with other requests. */
 export function callCommands(
   context: HttpContext,
   commands: readonly Word[][],
-  { purpose, database, user, isAtomic, wantsBytes }: CallOptions,
+  { purpose, database, user, isAtomic, wantsBytes, socket }: CallOptions,
 ): Promise<readonly PromiseSettledResult<Reply>[]> {
   const call = (client: InProcessClient) =>
     (isAtomic ? callAtomically : callAll)(context, client, commands, wantsBytes);
-  return isAtomic || commands.some(({ length }) => length > WORDS_AT_ONCE)
-    ? context.withDedicatedClient(database, user, call, purpose)
-    : call(context.client(purpose, database, user));
+  if (!isAtomic && !commands.some((words) => words.length > WORDS_AT_ONCE || isSearch(words)))
+    return call(context.client(purpose, database, user));
+  const callAlone: typeof call = (client) => {
+    client.identity.origin = socket;
+    return call(client);
+  };
+  return context.withDedicatedClient(database, user, callAlone, purpose);
 }
 
 async function callAll(

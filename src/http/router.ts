@@ -76,7 +76,7 @@ const PAGE_METHODS = 'GET, HEAD, OPTIONS';
 const READS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
 
 function callerOf({ socket }: IncomingMessage, user: User): Caller {
-  return { user, isLocal: isLoopback(socket.remoteAddress) };
+  return { user, isLocal: isLoopback(socket.remoteAddress), socket };
 }
 
 export class Router {

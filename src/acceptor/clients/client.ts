@@ -61,6 +61,8 @@ export class Client {
   isExternal = false;
   /** It carries the HTTP requests of many clients. */
   isShared = false;
+  /** The socket of the one HTTP request that it serves. */
+  origin: { readonly destroyed: boolean } | undefined;
   /** The last command or subcommand that the acceptor handled for this client. */
   lastLocal: Command | undefined;
   /** The connection came from this machine. */

@@ -1,9 +1,6 @@
 /** Tells the shards that still work for a closed connection to end its long reads (engine/job/abandon.ts). */
-import { commandId } from '../../config/commands/table.js';
 import type { Connection } from '../connection/connection.js';
-import type { InternalRequests } from './internal-requests.js';
-
-const ABANDON = commandId('_abandon');
+import { ABANDON, type InternalRequests } from './internal-requests.js';
 
 export function abandonReads(internal: InternalRequests, shards: number, connection: Connection): Promise<unknown> {
   const calls: Promise<unknown>[] = [];

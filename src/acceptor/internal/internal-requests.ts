@@ -47,6 +47,8 @@ export interface CallOptions {
   readonly force?: boolean;
   /** The FRAME_BOUND of a logged write. */
   readonly bound?: number;
+  /** Ends a long read early. Its result is then incomplete. */
+  readonly signal?: AbortSignal;
 }
 
 interface Pending {
@@ -145,6 +147,7 @@ export class InternalRequests {
     }
     const dispatcher = this.#dispatcher;
     const header = this.#begin(command, options);
+    this.#abandonAt(options.signal, shard, header.exchange);
     const batch = writeBatch(header, command, args, hash, options.bound);
     const result = this.#expect(header.exchange, shard, 0);
     const port = this.#ports[shard] as ShardPort;
@@ -198,6 +201,7 @@ export class InternalRequests {
   #callFrame(shard: number, command: number, frame: number, options: CallOptions, flags = 0) {
     const header = this.#begin(command, options, flags);
     const { exchange } = header;
+    this.#abandonAt(options.signal, shard, exchange);
     const size = this.#engine.unsigned[(frame + FRAME_SIZE) >> 2] as number;
     const result = this.#expect(exchange, shard, frame);
     const ready = new Promise<void>((resolve) => {
@@ -205,6 +209,12 @@ export class InternalRequests {
     });
     this.#dispatcher.send(this.#ports[shard] as ShardPort, writeRemoteBatch(header, 0, frame, size));
     return { exchange, ready, result };
+  }
+
+  #abandonAt(signal: AbortSignal | undefined, shard: number, exchange: number): void {
+    signal?.addEventListener('abort', () => {
+      if (this.#pending.has(exchange)) void this.call(shard, ABANDON, [Buffer.from(`${-exchange}`)], { force: true });
+    });
   }
 
   #begin(command: number, options: CallOptions, flags = 0): BatchHeader {
@@ -386,6 +396,7 @@ function addText(pending: Pending, { from, start, end, references: all }: Part):
   add(from.subarray(start + at, end));
 }
 
+export const ABANDON: number = commandId('_abandon');
 const HOLD = commandId('_hold');
 const GO = commandId('_go');
 const UNPIN = commandId('_unpin');

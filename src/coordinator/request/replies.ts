@@ -23,7 +23,7 @@ export function optionsOf({
   connection,
   isLogged = false,
   bound = 0,
-}: CommandContext<RequestParts>): Required<Omit<CallOptions, 'force' | 'direct'>> {
+}: CommandContext<RequestParts>): Required<Omit<CallOptions, 'force' | 'direct' | 'signal'>> {
   const { records } = server.acceptor;
   return { database: records.database(connection), protocol: records.protocol(connection), logged: isLogged, bound };
 }

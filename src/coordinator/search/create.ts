@@ -131,10 +131,11 @@ export function parseDefinition(args: readonly ByteString[]): Definition {
 }
 
 /** Reads up to and including SCHEMA. */
-function readOptions(words: Words): Pick<Definition, 'on' | 'prefixes' | 'stopWords' | 'hasOwnStopWords'> {
+function readOptions(words: Words): Pick<Definition, 'on' | 'prefixes' | 'stopWords' | 'hasOwnStopWords' | 'score'> {
   let on: Definition['on'] = 'HASH';
   let prefixes: readonly ByteString[] = [];
   let stopWords = STOP_WORDS;
+  let score = 1;
   while (!words.skips('SCHEMA')) {
     if (words.isAtEnd) throw new Failure('ERR No schema found');
     const word = words.next('FT.CREATE');
@@ -142,6 +143,7 @@ function readOptions(words: Words): Pick<Definition, 'on' | 'prefixes' | 'stopWo
     if (option === 'ON') on = words.oneOf(option, ['HASH', 'JSON']);
     else if (option === 'PREFIX') prefixes = words.list(option);
     else if (option === 'STOPWORDS') stopWords = words.list(option);
+    else if (option === 'SCORE') score = words.number(option, 1);
     else skipOption(words, word);
   }
   if (prefixes.length > PREFIXES_MAX) throw tooMany(PREFIXES_MAX, 'prefixes');
@@ -151,14 +153,14 @@ function readOptions(words: Words): Pick<Definition, 'on' | 'prefixes' | 'stopWo
     prefixes: prefixes.length === 0 ? [''] : prefixes,
     stopWords: [...new Set(stopWords.map(foldCase))],
     hasOwnStopWords: stopWords !== STOP_WORDS,
+    score,
   };
 }
 
 /** Throws unless the option changes no result. */
 function skipOption(words: Words, word: ByteString): void {
   const option = word.toUpperCase();
-  if (option === 'SCORE') words.number(option, 1);
-  else if (option === 'INDEXALL') words.oneOf(option, ['ENABLE', 'DISABLE']);
+  if (option === 'INDEXALL') words.oneOf(option, ['ENABLE', 'DISABLE']);
   else if (option === 'LANGUAGE') words.only(option, 'english');
   else if (ABSENT_OPTIONS.includes(option)) throw absent(option);
   else if (!IGNORED_FLAGS.includes(option)) throw new Failure(`ERR Unknown argument \`${shown(word)}\``);

@@ -63,6 +63,8 @@ export interface Definition {
   /** In lower case (`foldCase`). */
   readonly stopWords: readonly ByteString[];
   readonly hasOwnStopWords: boolean;
+  /** Multiplies all scores. */
+  readonly score: number;
   readonly fields: readonly Field[];
   readonly source: Source;
 }
@@ -87,13 +89,20 @@ export function isSameSource(first: Source, second: Source): boolean {
   return first.length === second.length && first.every((word, i) => word === second[i]);
 }
 
-/** Lower case as the shards compute it (engine/search/text.ts): a letter whose length in UTF-8 would change stays. */
+/** Lower case as the shards compute it (engine/search/text.ts). */
 export function foldCase(text: ByteString): ByteString {
   return text.replace(/[A-Z]|[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/g, (bytes) => {
     const letter = Buffer.from(bytes, 'latin1').toString();
     const lower = Buffer.from(letter.toLowerCase().replace('ς', 'σ')).toString('latin1');
-    return lower.length === bytes.length && !letter.includes('\ufffd') ? lower : bytes;
+    return letter.includes('\ufffd') ? bytes : lower;
   });
+}
+
+/** To Redis's search, `$kind` is `$.kind`. To the JSON commands it is the member `$kind`, which is indexed too. */
+export function enginePath(on: Definition['on'], path: ByteString): ByteString {
+  return on === 'JSON'
+    ? path.replace(/^\$([\w\x80-\xff$-]+)(?=$|[.[])/, (whole, name) => `$["${name}","${whole}"]`)
+    : path;
 }
 
 const SHOWN_MAX = 256;

@@ -1,8 +1,8 @@
 /** FT.INFO. node-redis 4 reads the reply by position, so it has all entries of RediSearch 2.4, in their order. */
 import { Double, type Value } from '../../rings/messages/value.js';
-import { bytesOf, type Definition, type Field } from './definition.js';
-import type { Inquiry, Steps, Writer } from './inquiry.js';
-import type { Found, Part, Plan } from './plan.js';
+import { bytesOf, type Definition, type Field, type VectorField } from './definition.js';
+import { FIRST, type Inquiry, REPEATED, type Round, type Steps, SURVEY, type Writer } from './inquiry.js';
+import { type Found, NO_DOCUMENTS, type Part, type Plan } from './plan.js';
 import { failureOf } from './wire.js';
 
 type Entries = Readonly<Record<string, Value>>;
@@ -36,30 +36,48 @@ function attributeOf(field: Field, isResp3: boolean): Value {
   return isResp3 ? mapOf({ ...entries, flags }) : [...Object.entries(entries).flat(), ...flags];
 }
 
+const isHnsw = (field: Field): field is VectorField => field.type === 'VECTOR' && field.algorithm === 'HNSW';
+
 export class Info implements Inquiry {
+  readonly firstRound: Round;
   readonly #definition: Definition;
   /** The parts of the first round, which counts. A second one looks for a document that could not be indexed. */
   #counted: readonly Part[] = [];
 
   constructor(definition: Definition) {
     this.#definition = definition;
+    this.firstRound = [definition.fields.some(isHnsw) ? SURVEY : FIRST];
   }
 
-  plan(findsFailed: boolean): Plan {
-    const keep = Number(findsFailed);
-    const order = { by: 'score' } as const;
-    return { query: { kind: 'all' }, probes: [], order, keep, skip: 0, content: [], timeoutMs: 0, findsFailed };
+  plan([kind]: Round): Plan {
+    const plan = { ...NO_DOCUMENTS, query: { kind: 'all' }, timeoutMs: 0 } as const;
+    if (kind === REPEATED) return { ...plan, keep: 1, task: 'findFailed' };
+    if (kind !== SURVEY) return plan;
+    const statistics = this.#definition.fields.flatMap((field) => [isHnsw(field) ? field.graph.ef_runtime : 0, 0]);
+    return { ...plan, statistics, task: 'estimateRecall' };
   }
 
   #sum(name: 'total' | 'failures' | 'bytes' | 'postings'): number {
     return this.#counted.reduce((sum, part) => sum + part[name], 0);
   }
 
-  *reply(isRepeated: boolean, parts: readonly Part[], writer: Writer): Steps<boolean> {
-    if (!isRepeated) this.#counted = parts;
-    if (!isRepeated && this.#sum('failures') !== 0) return false;
+  /** By HNSW field. The shards' recalls are weighted by their numbers of vectors. */
+  #recalls(): Map<Value, Value> {
+    const sum = (slot: number): number => this.#counted.reduce((all, part) => all + (part.statistics?.[slot] ?? 0), 0);
+    const recallOf = (i: number): number =>
+      sum(2 * i + 1) === 0 ? 1 : Number((sum(2 * i) / sum(2 * i + 1)).toFixed(3));
+    return new Map(
+      this.#definition.fields.flatMap((field, i) =>
+        isHnsw(field) ? [[bytesOf(field.name), new Double(recallOf(i))]] : [],
+      ),
+    );
+  }
+
+  *reply([kind]: Round, parts: readonly Part[], writer: Writer): Steps<Round | undefined> {
+    if (kind !== REPEATED) this.#counted = parts;
+    if (kind !== REPEATED && this.#sum('failures') !== 0) return [REPEATED];
     const [failed] = parts.flatMap(({ found }) => found).sort((a, b) => a.key.compare(b.key));
-    const { name, on, prefixes, fields, stopWords, hasOwnStopWords } = this.#definition;
+    const { name, on, prefixes, fields, stopWords, hasOwnStopWords, score } = this.#definition;
     const attributes: Value[] = [];
     for (const field of fields) {
       attributes.push(attributeOf(field, writer.isResp3));
@@ -70,7 +88,7 @@ export class Info implements Inquiry {
     const entries = {
       index_name: bytesOf(name),
       index_options: [],
-      index_definition: mapOf({ key_type: on, prefixes: prefixes.map(bytesOf), default_score: new Double(1) }),
+      index_definition: mapOf({ key_type: on, prefixes: prefixes.map(bytesOf), default_score: new Double(score) }),
       attributes,
       num_docs: documents,
       max_doc_id: documents,
@@ -94,9 +112,10 @@ export class Info implements Inquiry {
         'last indexing error': failed === undefined ? 'N/A' : this.#reason(failed),
         'last indexing error key': failed?.key ?? 'N/A',
       }),
+      ...(fields.some(isHnsw) ? { estimated_recall: this.#recalls() } : {}),
     };
     writer.write(mapOf(entries));
-    return true;
+    return undefined;
   }
 
   #reason(failed: Found): Buffer {

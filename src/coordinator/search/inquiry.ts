@@ -1,10 +1,10 @@
 /**
  * What FT.SEARCH and FT.INFO have in common. Whoever runs one gives its plan to every shard, and their parts to `reply`.
- * That may ask for a second round.
+ * That may ask for another round.
  */
 import { Failure, type Value } from '../../rings/messages/value.js';
 import type { Found, Part, Plan } from './plan.js';
-import { decodeFound, type FoundReply } from './wire.js';
+import { decodeFound, decodeStatistics, type FoundReply } from './wire.js';
 
 /** Long work, which yields between its steps. */
 export type Steps<T> = Generator<void, T, void>;
@@ -18,11 +18,21 @@ export interface Writer {
   trim?(): void;
 }
 
+/** A round's kind, and the statistics for it. Other groups get these numbers, and make the same plan from them. */
+export type Round = readonly [kind: number, ...statistics: number[]];
+
+export const FIRST = 0;
+/** Asks for what the first round has left out. */
+export const REPEATED = 1;
+/** Also asks for statistics. An older release takes it for the first round. */
+export const SURVEY = 2;
+
 export interface Inquiry {
+  readonly firstRound: Round;
   /** `share` is the fraction of all bins that one shard searches. */
-  plan(isRepeated: boolean, share: number): Plan;
-  /** Returns false, and writes nothing, if it needs a second round. */
-  reply(isRepeated: boolean, parts: readonly Part[], writer: Writer): Steps<boolean>;
+  plan(round: Round, share: number): Plan;
+  /** Writes the reply, or else returns the next round. */
+  reply(round: Round, parts: readonly Part[], writer: Writer): Steps<Round | undefined>;
 }
 
 const ELEMENTS_PER_STEP = 128;
@@ -69,12 +79,17 @@ export class ReplyReader {
     return elements;
   }
 
-  /** The reply of `_search`: four counts, and then the documents from the worst to the best. */
+  /** The reply of `_search`: four counts, any statistics, and then the documents from the worst to the best. */
   *part(): Steps<Part> {
     const length = this.#head();
     const [total, failures, bytes, postings] = [this.#head(), this.#head(), this.#head(), this.#head()];
     const found: Found[] = [];
-    while (4 + found.length < length) found.push(decodeFound((yield* this.next()) as unknown as FoundReply));
-    return { total, failures, bytes, postings, found: found.reverse() };
+    let statistics: number[] | undefined;
+    for (let i = 4; i < length; i++) {
+      const element = yield* this.next();
+      if (Buffer.isBuffer(element)) statistics = decodeStatistics(element);
+      else found.push(decodeFound(element as unknown as FoundReply));
+    }
+    return { total, failures, bytes, postings, statistics, found: found.reverse() };
   }
 }

@@ -12,11 +12,12 @@ const RESULTS_MAX = 100_000;
 const RETURNED_MAX = 256;
 const FILTERS_MAX = 32;
 const DIALECT_MAX = 4;
+const SCORERS = ['BM25STD', 'DOCSCORE'] as const;
 
 // biome-ignore format: a list
 const ABSENT: readonly string[] = [
-  'WITHSCORES', 'WITHPAYLOADS', 'WITHSORTKEYS', 'WITHCURSOR', 'INKEYS', 'SUMMARIZE', 'HIGHLIGHT', 'SLOP', 'INORDER',
-  'EXPANDER', 'SCORER', 'EXPLAINSCORE', 'PAYLOAD', 'FORMAT',
+  'WITHPAYLOADS', 'WITHSORTKEYS', 'WITHCURSOR', 'INKEYS', 'SUMMARIZE', 'HIGHLIGHT', 'SLOP', 'INORDER',
+  'EXPANDER', 'EXPLAINSCORE', 'PAYLOAD', 'FORMAT',
 ];
 
 export class SearchOptions implements QueryOptions {
@@ -32,7 +33,9 @@ export class SearchOptions implements QueryOptions {
   descends = false;
   offset = 0;
   count = 10;
-  timeoutMs = 0;
+  timeoutMs: number | undefined;
+  hasScores = false;
+  scorer: (typeof SCORERS)[number] = 'BM25STD';
   /** FILTER and GEOFILTER. */
   readonly filters: Query[] = [];
   readonly #fields: readonly Field[];
@@ -53,6 +56,7 @@ export class SearchOptions implements QueryOptions {
 
   #readFlag(option: string): boolean {
     if (option === 'NOCONTENT') this.hasContent = false;
+    else if (option === 'WITHSCORES') this.hasScores = true;
     else if (option === 'VERBATIM') this.isVerbatim = true;
     else if (option === 'NOSTOPWORDS') this.keepsStopWords = true;
     // The count is always exact.
@@ -68,6 +72,12 @@ export class SearchOptions implements QueryOptions {
       case 'TIMEOUT':
         this.timeoutMs = words.integer(option, 0);
         break;
+      case 'SCORER': {
+        const scorer = SCORERS.find((name) => words.skips(name));
+        if (scorer === undefined) throw absent(`SCORER ${words.next(option)}, only ${SCORERS.join(' and ')}`);
+        this.scorer = scorer;
+        break;
+      }
       case 'LIMIT':
         this.offset = words.integer(option, 0, RESULTS_MAX);
         this.count = words.integer(option, 0, RESULTS_MAX - this.offset);

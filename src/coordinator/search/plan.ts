@@ -45,7 +45,7 @@ export interface Probe {
 
 /** Documents without the value come last in either direction. Ties are in the order of the keys' bytes. */
 export type Order =
-  /** Highest first: the sum, over the matching words of TEXT fields, of their field's weight times their node's. */
+  /** Highest first. */
   | { readonly by: 'score' }
   | { readonly by: 'distance'; readonly probe: number; readonly descends: boolean }
   /** By `Plan.sortField`. */
@@ -60,6 +60,7 @@ export interface Plan {
   readonly order: Order;
   /** A TAG, TEXT or NUMERIC field whose first value each document is to come with. */
   readonly sortField?: number | undefined;
+  readonly isSortedByNumber?: boolean;
   /** How many of its first documents a shard returns. */
   readonly keep: number;
   /** How many of those come without content. */
@@ -70,14 +71,23 @@ export interface Plan {
   readonly bins?: Iterable<number> | undefined;
   /** 0 for no limit. */
   readonly timeoutMs: number;
-  /** Finds the documents that could not be indexed, in place of those that match the query. See `failureOf`. */
-  readonly findsFailed?: boolean;
+  /** The limit begins only once the index has caught up. */
+  readonly waitsForIndex?: boolean;
+  /** Instead of searching: finds the documents that could not be indexed (`failureOf`), or fills in the statistics. */
+  readonly task?: 'findFailed' | 'countWords' | 'estimateRecall' | undefined;
+  /** The scored clauses, and their places among the statistics (ranking.ts). */
+  readonly slots?: ReadonlyMap<Query, number>;
+  readonly statistics?: readonly number[];
 }
+
+/** The part of a plan that only counts. */
+export const NO_DOCUMENTS = { probes: [], order: { by: 'score' }, keep: 0, skip: 0, content: [] } as const;
 
 export interface Found {
   readonly key: Buffer;
   /** The score, or the distance by which the plan orders; NaN if there is none. */
   readonly rank: number;
+  readonly score: number;
   /** Of `Plan.sortField`. */
   readonly value: number | Buffer | undefined;
   /** By probe. NaN unless it is the probe of a KNN clause, or of a range that the document is in. */
@@ -98,6 +108,8 @@ export interface Part {
   /** The memory of the index, and the number of its pairs of a term and a document. */
   readonly bytes: number;
   readonly postings: number;
+  /** If the plan's task has filled them in. */
+  readonly statistics: readonly number[] | undefined;
   /** In the plan's order. */
   readonly found: readonly Found[];
 }

@@ -7,7 +7,7 @@
 import { PROBES_MAX } from '../../engine/layout/search.js';
 import { type ByteString, type Definition, type Field, foldCase, shown, type VectorField } from './definition.js';
 import type { Probe, Query } from './plan.js';
-import { NAME, numberOf, QUERY_BYTES_MAX, Scanner, unescaped, WORD, WORDS } from './scanner.js';
+import { NAME, numberOf, QUERY_BYTES_MAX, Scanner, unescaped, WORD, WORDS, withoutEscapes } from './scanner.js';
 import { circle, comparison, quoted, range, starred, tag, vector, WILDCARD, type Word } from './values.js';
 
 /** The shards evaluate a query recursively. */
@@ -238,14 +238,16 @@ class Parser {
   }
 
   #isStopWord(word: ByteString): boolean {
-    // Folding is slow, and keeps the length.
-    if (!this.#stopWords.some(({ length }) => length === word.length)) return false;
+    // Folding is slow, and leaves at least a third of the bytes.
+    if (!this.#stopWords.some(({ length }) => 3 * length >= word.length)) return false;
     return this.#stopWords.includes(/[\x80-\xff]/.test(word) ? foldCase(word) : word.toLowerCase());
   }
 
   #word(): ByteString | undefined {
     const word = this.#in.match(WORD);
-    return word === undefined ? this.#in.wordParameter() : unescaped(word);
+    if (word !== undefined) return unescaped(word);
+    const parameter = this.#in.wordParameter();
+    return parameter && withoutEscapes(parameter);
   }
 
   #countPattern(): void {

@@ -22,6 +22,9 @@ const SPACE = /[\0-\x20]*/y;
 
 export const unescaped = (text: ByteString): ByteString => text.replace(/\\(.)/gs, '$1');
 
+/** For parameters and quoted tags. As in Redis, a backslash stays unless punctuation or a space follows. */
+export const withoutEscapes = (text: ByteString): ByteString => text.replace(/\\([\t-\r -/:-@[-`{-~])/g, '$1');
+
 /** NaN unless the whole text is a number. */
 export function numberOf(text: ByteString): number {
   NUMBER.lastIndex = 0;

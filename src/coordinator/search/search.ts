@@ -1,11 +1,12 @@
 /** FT.SEARCH: the plan for the shards, the merging of their documents, and the reply. */
-import { Failure, Status } from '../../rings/messages/value.js';
+import { Double, Failure, Status } from '../../rings/messages/value.js';
 import { absent } from './create.js';
-import { type ByteString, bytesOf, type Definition, type Field, shown } from './definition.js';
-import type { Inquiry, Steps, Writer } from './inquiry.js';
+import { type ByteString, bytesOf, type Definition, enginePath, type Field, shown } from './definition.js';
+import { FIRST, type Inquiry, REPEATED, type Round, type Steps, SURVEY, type Writer } from './inquiry.js';
 import { SearchOptions } from './options.js';
-import type { Found, Order, Part, Plan, Query } from './plan.js';
+import { type Found, NO_DOCUMENTS, type Order, type Part, type Plan, type Query } from './plan.js';
 import { joined, type ParsedQuery, parseQuery } from './query.js';
+import { Ranking } from './ranking.js';
 
 type Comparison = (a: Found, b: Found) => number;
 type Run = Pick<Part, 'total' | 'found'>;
@@ -13,6 +14,7 @@ type Run = Pick<Part, 'total' | 'found'>;
 /** A field of the reply: the distance to a probe, or an element of a document's content. */
 type Column = { readonly name: Buffer } & ({ readonly probe: number } | { readonly position: number });
 
+const TIMEOUT_MS = 10_000;
 const COMPARISONS_PER_STEP = 256;
 const FIELDS_PER_STEP = 64;
 const RUN_LENGTH = 64;
@@ -101,6 +103,7 @@ function jsonValue(text: Buffer): Buffer | string | null {
 }
 
 export class Search implements Inquiry {
+  readonly firstRound: Round;
   readonly #definition: Definition;
   readonly #options: SearchOptions;
   readonly #parsed: ParsedQuery;
@@ -109,18 +112,26 @@ export class Search implements Inquiry {
   readonly #sortField: number | undefined;
   readonly #columns: Column[] = [];
   readonly #content: Plan['content'];
+  /** With all fields of a hash: the field of SORTBY, if it has an alias. */
+  #alias: { readonly name: Buffer; readonly path: Buffer } | undefined;
+  /** Undefined if the reply does not depend on any word's score. */
+  readonly #ranking: Ranking | undefined;
 
   /** `args` begin with the query. Throws a Failure. */
   constructor(definition: Definition, [query = '', ...args]: readonly ByteString[]) {
     this.#definition = definition;
     this.#options = new SearchOptions(definition, args);
     this.#parsed = parseQuery(definition, query, this.#options);
-    const { sortBy, descends, hasContent } = this.#options;
+    const { sortBy, descends, hasContent, hasScores, scorer, count } = this.#options;
     const probe = sortBy === undefined ? (this.#parsed.nearest?.probe ?? -1) : this.#probeNamed(sortBy);
     if (probe < 0 && sortBy !== undefined) this.#sortField = this.#sortable(sortBy);
     if (probe >= 0) this.#order = { by: 'distance', probe, descends };
     else this.#order = sortBy === undefined ? { by: 'score' } : { by: 'field', descends };
     this.#content = hasContent ? this.#chooseColumns() : [];
+    const isRanked = scorer === 'BM25STD' && count !== 0 && (hasScores || this.#order.by === 'score');
+    const ranking = isRanked ? new Ranking(this.#parsed.query, definition.fields) : undefined;
+    this.#ranking = ranking?.isEmpty ? undefined : ranking;
+    this.firstRound = [this.#ranking === undefined ? FIRST : SURVEY];
   }
 
   #probeNamed(name: ByteString): number {
@@ -141,7 +152,10 @@ export class Search implements Inquiry {
     const { on, fields } = this.#definition;
     const { returned } = this.#options;
     const defaults = this.#parsed.probes.flatMap(({ name }) => name ?? []);
-    if (on === 'JSON' && this.#sortField !== undefined) defaults.push((fields[this.#sortField] as Field).name);
+    const sorted: Field | undefined = fields[this.#sortField ?? -1];
+    if (on === 'JSON' && sorted !== undefined) defaults.push(sorted.name);
+    else if (sorted !== undefined && sorted.name !== sorted.path && returned === undefined)
+      this.#alias = { name: bytesOf(sorted.name), path: bytesOf(sorted.path) };
     if (on === 'JSON') defaults.push('$');
     const content: ByteString[] = [];
     for (const [label, source] of returned ?? new Map(defaults.map((name) => [name, name]))) {
@@ -150,7 +164,7 @@ export class Search implements Inquiry {
       const isOwn = on === 'HASH' || source.startsWith('$');
       const path = fields.find((field) => field.name === source)?.path ?? (isOwn ? source : undefined);
       if (probe >= 0) this.#columns.push({ name, probe });
-      else if (path !== undefined) this.#columns.push({ name, position: content.push(path) - 1 });
+      else if (path !== undefined) this.#columns.push({ name, position: content.push(enginePath(on, path)) - 1 });
     }
     return on === 'HASH' && returned === undefined ? 'all' : content;
   }
@@ -162,20 +176,25 @@ export class Search implements Inquiry {
     return nearest !== undefined && (order.by !== 'distance' || order.probe !== nearest.probe || order.descends);
   }
 
-  plan(isRepeated: boolean, share: number): Plan {
+  plan([kind, ...statistics]: Round, share: number): Plan {
     const { offset, count, filters, timeoutMs } = this.#options;
+    const limit = { timeoutMs: timeoutMs ?? TIMEOUT_MS, waitsForIndex: timeoutMs === undefined };
+    if (kind === SURVEY && this.#ranking !== undefined)
+      return { ...NO_DOCUMENTS, ...this.#ranking.counting(), ...limit, task: 'countWords' };
     const { query, probes, nearest } = this.#parsed;
     const end = count === 0 ? 0 : offset + count;
-    const window = isRepeated ? { skip: 0, keep: end } : windowOf(Math.min(offset, end), end, share);
+    const window = kind === REPEATED ? { skip: 0, keep: end } : windowOf(Math.min(offset, end), end, share);
     return {
       query: joined('and', [query, ...filters]) as Query,
       probes,
       order: nearest === undefined ? this.#order : { by: 'nearest', ...nearest },
       sortField: this.#sortField,
+      isSortedByNumber: this.#definition.fields[this.#sortField ?? -1]?.type === 'NUMERIC',
       keep: nearest?.count ?? window.keep,
       skip: this.#sortsAgain ? 0 : Math.min(window.skip, nearest?.count ?? window.skip),
       content: count === 0 ? [] : this.#content,
-      timeoutMs,
+      ...limit,
+      ...this.#ranking?.scoring(statistics),
     };
   }
 
@@ -185,7 +204,9 @@ export class Search implements Inquiry {
     return order.by === 'field' ? comparing(({ value }) => value, order.descends) : comparing(({ rank }) => rank, true);
   }
 
-  *reply(isRepeated: boolean, parts: readonly Part[], writer: Writer): Steps<boolean> {
+  *reply([kind, ...statistics]: Round, parts: readonly Part[], writer: Writer): Steps<Round | undefined> {
+    if (kind === SURVEY) return [FIRST, ...Ranking.statisticsOf(parts)];
+    const isRepeated = kind === REPEATED;
     const { offset, count } = this.#options;
     const { nearest } = this.#parsed;
     const matches = parts.reduce((sum, part) => sum + part.total, 0);
@@ -198,19 +219,22 @@ export class Search implements Inquiry {
       : yield* merge(runs, this.#comparison(), end);
     const page = first.slice(offset, end);
     const lacksContent = this.#content.length !== 0 && page.some(({ content }) => content === undefined);
-    if (!isRepeated && (first.length < end || lacksContent)) return false;
+    if (!isRepeated && (first.length < end || lacksContent)) return [REPEATED, ...statistics];
     yield* this.#write(total, page, writer);
-    return true;
+    return undefined;
   }
 
   *#write(total: number, page: readonly Found[], writer: Writer): Steps<void> {
-    const { hasContent } = this.#options;
+    const { hasContent, hasScores, scorer } = this.#options;
     const { isResp3 } = writer;
+    const elements = 1 + Number(hasScores) + Number(hasContent);
     if (isResp3) writer.add(`%5\r\n+attributes\r\n*0\r\n+format\r\n+STRING\r\n+results\r\n*${page.length}\r\n`);
-    else writer.add(`*${1 + page.length * (hasContent ? 2 : 1)}\r\n:${total}\r\n`);
+    else writer.add(`*${1 + page.length * elements}\r\n:${total}\r\n`);
     for (const found of page) {
-      if (isResp3) writer.add(`%${hasContent ? 3 : 2}\r\n+id\r\n`);
+      if (isResp3) writer.add(`%${elements + 1}\r\n+id\r\n`);
       writer.write(found.key);
+      if (hasScores && isResp3) writer.add('+score\r\n');
+      if (hasScores) writer.write(new Double(this.#definition.score * (scorer === 'DOCSCORE' ? 1 : found.score)));
       if (hasContent) yield* this.#writeFields(found, writer);
       if (isResp3) writer.add('+values\r\n*0\r\n');
       writer.trim?.();
@@ -233,10 +257,12 @@ export class Search implements Inquiry {
   *#writeFields(found: Found, writer: Writer): Steps<void> {
     const { content = [] } = found;
     const values = this.#columnsOf(found);
+    const taken = [...this.#columns, found.value === undefined ? undefined : this.#alias];
     for (let i = 0; this.#content === 'all' && i < content.length; i += 2) {
-      const name = content[i];
-      // A distance hides a field of its name.
-      if (name && !this.#columns.some((column) => column.name.equals(name))) values.push(name, content[i + 1] ?? null);
+      const [name, value = null] = [content[i], content[i + 1]];
+      if (name && this.#alias?.path.equals(name)) values.unshift(this.#alias.name, value);
+      // A distance or an alias hides a field of its name.
+      if (name && !taken.some((other) => other?.name.equals(name))) values.push(name, value);
       if (i % FIELDS_PER_STEP === FIELDS_PER_STEP - 2) yield;
     }
     if (writer.isResp3) writer.write(new Status('extra_attributes'));

@@ -1,6 +1,6 @@
 /** What stands in a query's braces and brackets: tags, ranges, circles and vectors. */
 import type { ByteString, VectorField } from './definition.js';
-import { type Scanner, unescaped } from './scanner.js';
+import { type Scanner, unescaped, withoutEscapes } from './scanner.js';
 
 export interface Word {
   readonly kind: 'exact' | 'prefix' | 'suffix' | 'infix';
@@ -43,12 +43,12 @@ export function starred(scanner: Scanner, read: () => ByteString | undefined): W
 export function tag(scanner: Scanner): Word {
   return starred(scanner, () => {
     const parameter = scanner.isModern ? scanner.wordParameter() : undefined;
-    if (parameter !== undefined) return parameter;
+    if (parameter !== undefined) return withoutEscapes(parameter);
     if (scanner.isModern && scanner.sees(WILDCARD)) scanner.fail('Wildcard patterns are not supported');
     if (scanner.sees(/["$]/y)) scanner.needsModern();
-    const text =
-      (scanner.isModern ? quoted(scanner) : undefined) ??
-      scanner.match(BARE_TAG)?.replace(/\\.|[\0-\x20]+/gs, (one) => (one[0] === '\\' ? one : ' '));
+    const inQuotes = scanner.isModern ? quoted(scanner) : undefined;
+    if (inQuotes !== undefined) return withoutEscapes(inQuotes);
+    const text = scanner.match(BARE_TAG)?.replace(/\\.|[\0-\x20]+/gs, (one) => (one[0] === '\\' ? one : ' '));
     return text && unescaped(text);
   });
 }

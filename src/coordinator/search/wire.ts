@@ -3,7 +3,7 @@
  * block of records in the order of the engine's classes. A *reference* is a u32 offset in the block and a u32 count.
  */
 import * as L from '../../engine/layout/search.js';
-import type { ByteString, Field, Index } from './definition.js';
+import { type ByteString, type Definition, enginePath, type Field, type Index } from './definition.js';
 import type { Found, Plan, Query } from './plan.js';
 
 type Reference = readonly [offset: number, count: number];
@@ -45,6 +45,12 @@ class Block {
     return this.list(texts.map((text) => record([], [this.text(text)], [])));
   }
 
+  /** Each is followed by the space that its lower case may need. */
+  words(words: readonly ByteString[]): Reference {
+    const padded = (word: ByteString): Reference => [this.text(word.padEnd(1.5 * word.length))[0], word.length];
+    return this.list(words.map((word) => record([], [padded(word)], [])));
+  }
+
   end(main: Buffer): Buffer {
     return Buffer.concat([...this.#pieces, main]);
   }
@@ -73,11 +79,12 @@ function flagsOf(field: Field): number {
   );
 }
 
-function fieldRecord(block: Block, field: Field): Buffer {
+function fieldRecord(block: Block, field: Field, { on, fields }: Definition): Buffer {
+  const group = fields.findIndex((one) => (field.type === 'TEXT' ? one.type === 'TEXT' : one === field));
   const separator = field.type === 'TAG' && field.separator !== '' ? field.separator.charCodeAt(0) : L.ABSENT;
   const vector = field.type === 'VECTOR' ? [field.dimensions, METRICS[field.metric]] : [0, 0];
-  const integers = [FIELD_KINDS[field.type], flagsOf(field), separator, ...vector, UNSET];
-  return record([field.type === 'TEXT' ? field.weight : 0], [block.text(field.path)], integers);
+  const integers = [FIELD_KINDS[field.type], flagsOf(field), separator, ...vector, group, UNSET];
+  return record([field.type === 'TEXT' ? field.weight : 0], [block.text(enginePath(on, field.path))], integers);
 }
 
 /** An argument of `_indexes`, which takes all that the server has. */
@@ -88,7 +95,7 @@ export function encodeIndex({ id, definition }: Index): Buffer {
     block.texts(definition.source),
     block.texts(definition.prefixes),
     block.texts(stopWords),
-    block.list(definition.fields.map((field) => fieldRecord(block, field))),
+    block.list(definition.fields.map((field) => fieldRecord(block, field, definition))),
   ];
   return block.end(record([], references, [id, Number(definition.on === 'JSON')]));
 }
@@ -114,7 +121,7 @@ const QUERY_KINDS = {
 };
 
 /** A node's three numbers and its parameter. */
-function operandsOf(query: Query): [number, number, number, number] {
+function operandsOf(query: Query, slots: Plan['slots']): [number, number, number, number] {
   switch (query.kind) {
     case 'numeric':
       return [
@@ -128,22 +135,22 @@ function operandsOf(query: Query): [number, number, number, number] {
     case 'range':
       return [query.radius, 0, 0, query.probe];
     default:
-      return [0, 0, 0, query.kind === 'fuzzy' ? query.edits : 0];
+      return [slots?.get(query) ?? 0, 0, 0, query.kind === 'fuzzy' ? query.edits : 0];
   }
 }
 
 /** A node's children or words. The shard replaces the second copy of a word by its stem. */
-function itemsOf(block: Block, query: Query): Reference {
-  if ('children' in query) return block.list(query.children.map((child) => nodeRecord(block, child)));
-  if ('child' in query) return block.list([nodeRecord(block, query.child)]);
-  if ('word' in query) return block.texts(query.kind === 'stemmed' ? [query.word, query.word] : [query.word]);
-  return block.texts('words' in query ? query.words : []);
+function itemsOf(block: Block, query: Query, slots: Plan['slots']): Reference {
+  if ('children' in query) return block.list(query.children.map((child) => nodeRecord(block, child, slots)));
+  if ('child' in query) return block.list([nodeRecord(block, query.child, slots)]);
+  if ('word' in query) return block.words(query.kind === 'stemmed' ? [query.word, query.word] : [query.word]);
+  return block.words('words' in query ? query.words : []);
 }
 
-function nodeRecord(block: Block, query: Query): Buffer {
-  const [first, second, third, parameter] = operandsOf(query);
+function nodeRecord(block: Block, query: Query, slots?: Plan['slots']): Buffer {
+  const [first, second, third, parameter] = operandsOf(query, slots);
   const fields = 'fields' in query ? query.fields : 'field' in query ? [query.field] : [];
-  const references = [itemsOf(block, query), block.list([Buffer.from(fields)], fields.length)];
+  const references = [itemsOf(block, query, slots), block.list([Buffer.from(fields)], fields.length)];
   return record([query.weight ?? 1, first, second, third], references, [QUERY_KINDS[query.kind], parameter, UNSET]);
 }
 
@@ -156,19 +163,35 @@ function binMask(bins: Iterable<number> | undefined): number[] {
 
 const ORDERS = { score: L.ORDER_SCORE, distance: L.ORDER_DISTANCE, nearest: L.ORDER_DISTANCE, field: L.ORDER_FIELD };
 
+const TASKS = {
+  findFailed: L.PLAN_FINDS_FAILED,
+  countWords: L.PLAN_COUNTS_WORDS,
+  estimateRecall: L.PLAN_ESTIMATES_RECALL,
+};
+
+/** If the plan wants the first of all documents by a number: a clause for that field, which the shard narrows. */
+function leadingOf({ query, order, sortField, isSortedByNumber }: Plan): Query[] {
+  if (query.kind !== 'all' || order.by !== 'field' || !isSortedByNumber) return [];
+  const all = { min: -Infinity, max: Infinity, excludesMin: false, excludesMax: false };
+  return [{ kind: 'numeric', field: sortField as number, ...all }];
+}
+
 /** The argument of `_search`. */
 export function encodePlan(indexId: number, plan: Plan): Buffer {
   const block = new Block();
-  const { order, content } = plan;
+  const { order, content, task, statistics = [] } = plan;
   const flags =
     flag(order.by === 'score' || ('descends' in order && order.descends), L.PLAN_DESCENDS) |
     flag(order.by === 'nearest', L.PLAN_IS_NEAREST) |
     flag(content === 'all', L.PLAN_RETURNS_ALL) |
-    flag(plan.findsFailed, L.PLAN_FINDS_FAILED);
+    flag(plan.waitsForIndex, L.PLAN_WAITS) |
+    (task === undefined ? 0 : TASKS[task]);
   const references = [
-    block.list([nodeRecord(block, plan.query)]),
+    block.list([nodeRecord(block, plan.query, plan.slots)]),
     block.list(plan.probes.map(({ field, vector }) => record([], [block.text(vector)], [field, UNSET]))),
     block.texts(content === 'all' ? [] : content),
+    block.list([record(statistics, [], [])], statistics.length),
+    block.list(leadingOf(plan).map((clause) => nodeRecord(block, clause))),
   ];
   const ordering = [ORDERS[order.by], 'probe' in order ? order.probe : L.ABSENT, plan.sortField ?? L.ABSENT];
   const efRuntime = order.by === 'nearest' ? order.efRuntime : 0;
@@ -184,11 +207,16 @@ export type FoundReply = readonly [
   content: (Buffer | null)[] | null,
 ];
 
+export const decodeStatistics = (bytes: Buffer): number[] =>
+  Array.from({ length: bytes.length / 8 }, (_, slot) => bytes.readDoubleLE(8 * slot));
+
 export function decodeFound([numbers, key, text, content]: FoundReply): Found {
   const number = numbers.readDoubleLE(8);
   return {
     key,
     rank: numbers.readDoubleLE(0),
+    // An older release sends none.
+    score: numbers.length < L.FOUND_NUMBERS_SIZE ? 0 : numbers.readDoubleLE(L.FOUND_NUMBERS_SIZE - 8),
     value: text ?? (Number.isNaN(number) ? undefined : number),
     distances: Array.from({ length: L.PROBES_MAX }, (_, probe) => numbers.readFloatLE(16 + 4 * probe)),
     content: content ?? undefined,
@@ -203,7 +231,7 @@ const FAILURES = new Map([
   [L.FAILED_SIZE, 'makes the document too large to index'],
 ]);
 
-/** For a document that `findsFailed` has found: its first bad field, and what is wrong with that. */
+/** For a document that `findFailed` has found: its first bad field, and what is wrong with that. */
 export function failureOf({ value }: Found): { readonly field: number; readonly reason: string } {
   return { field: (value as number) & 0xff, reason: FAILURES.get((value as number) >> 8) as string };
 }

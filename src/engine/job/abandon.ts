@@ -2,18 +2,20 @@
 import { isInteger, lastInteger } from "../command/arguments";
 import { firstArg } from "../command/context";
 import { isWrite } from "../command/logged";
-import { BATCH_CONNECTION } from "../layout/batch";
+import { BATCH_CONNECTION, BATCH_EXCHANGE } from "../layout/batch";
 import { state } from "../state";
 import { ok } from "../wire/resp";
 import { Job, JOB_STEPS } from "./job";
 import { batchOf, Suspended } from "./suspended";
 
-/** `_abandon connection` */
+/** `_abandon connection`, or with a negative number the exchange of an internal request, whose connection is 0. */
 export function abandonCommand(): void {
   isInteger(firstArg);
+  const connection = <u32>max<i64>(lastInteger(), 0);
   for (let address = state().suspendedHead; address != 0; address = changetype<Suspended>(address).next) {
     const entry = changetype<Suspended>(address);
-    if (load<u32>(batchOf(entry), BATCH_CONNECTION) == <u32>lastInteger()) entry.isAbandoned = true;
+    if (load<u32>(batchOf(entry), BATCH_CONNECTION) != connection) continue;
+    if (connection != 0 || load<u32>(batchOf(entry), BATCH_EXCHANGE) == <u32>-lastInteger()) entry.isAbandoned = true;
   }
   ok();
 }

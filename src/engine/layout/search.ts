@@ -75,6 +75,14 @@ export const PLAN_DESCENDS: u32 = 1;
 export const PLAN_IS_NEAREST: u32 = 2;
 export const PLAN_RETURNS_ALL: u32 = 4;
 export const PLAN_FINDS_FAILED: u32 = 8;
+/** These two reply with the plan's statistics (search/ranking.ts, search/recall.ts). */
+export const PLAN_COUNTS_WORDS: u32 = 16;
+export const PLAN_ESTIMATES_RECALL: u32 = 32;
+/** The time limit begins once the index has caught up. */
+export const PLAN_WAITS: u32 = 64;
+
+/** The statistics of a word with a stem. */
+export const STEMMED_FORMS: u32 = 3;
 
 /** Why a document is not indexed. */
 export const FAILED_TYPE: u32 = 1;
@@ -83,5 +91,5 @@ export const FAILED_POSITION: u32 = 3;
 export const FAILED_VECTOR: u32 = 4;
 export const FAILED_SIZE: u32 = 5;
 
-/** The first element of a found document: f64 rank | f64 number | f32 distance for each probe. */
-export const FOUND_NUMBERS_SIZE: u32 = 16 + 4 * PROBES_MAX;
+/** The first element of a found document: f64 rank | f64 number | f32 distance for each probe | f64 score. */
+export const FOUND_NUMBERS_SIZE: u32 = 24 + 4 * PROBES_MAX;

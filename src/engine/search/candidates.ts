@@ -4,17 +4,18 @@
  */
 import { copyBytes } from "../base/bytes";
 import { EMPTY_SPAN, equalSpans, Span, span, spanData, spanLength } from "../base/span";
-import { QUERY_AND, QUERY_NONE, QUERY_OR, QUERY_PHRASE, QUERY_PREFIX, QUERY_STEMMED } from "../layout/search";
+import { QUERY_AND, QUERY_NONE, QUERY_OR, QUERY_PHRASE, QUERY_PREFIX } from "../layout/search";
 import { allocateWork, free } from "../memory/heap";
 import { stepPlace } from "../tree/cursor";
 import { inlineAt } from "../tree/record";
 import { AFTER_PREFIX, AT_KEY, foundPlace, searchTree } from "../tree/search";
 import { addEffort, effort, STEP_EFFORT } from "./effort";
-import { matchesTerm, usesStem } from "./match";
+import { matchesTerm } from "./match";
 import { childOf, Clause, fieldOfClause, indexOf, queryOf, Search } from "./plan";
-import { CUT, postingKey, ROW_BYTES, rowOfPosting, SEARCH_EFFORT, STEM, WHOLE, withEnding } from "./postings";
+import { CUT, ROW_BYTES, rowOfPosting, SEARCH_EFFORT, WHOLE } from "./postings";
+import { findRange, hasRanges, rangeCount, rangeEnd, rangeKey, treeOfClause } from "./ranges";
 import { Index } from "./rows";
-import { fieldAt, textIn } from "./schema";
+import { fieldAt } from "./schema";
 import { endOfSpan } from "./text";
 
 /** The bitmap is a directory of pages, which exist only if they have a candidate. */
@@ -87,13 +88,11 @@ function estimate(index: Index, clause: Clause, until: u64): f64 {
     }
     return rows;
   }
-  if (clause.kind < QUERY_PHRASE) return clause.kind == QUERY_NONE ? 0 : Infinity;
-  for (let i: u32 = 0; i < spanLength(clause.fields); i++) {
-    if (clause.kind > QUERY_PREFIX || effort > until) return index.rowLimit / 4;
-    const key = keyOfRange(index, clause, fieldOfClause(clause, i));
-    rows += endOfRange(index, clause, key) - searchTree(index.postings, key, EMPTY_SPAN, AT_KEY);
-  }
-  return rows;
+  if (!hasRanges(clause)) return clause.kind == QUERY_NONE ? 0 : Infinity;
+  if (clause.kind > QUERY_PREFIX || effort > until) return index.rowLimit / 4;
+  for (let i: u32 = 0; i < rangeCount(clause); i++) rows += findRange(index, clause, i);
+  // Testing a number takes hardly longer than gathering its row.
+  return clause.kind < QUERY_PHRASE && rows > index.rowLimit / 2 ? Infinity : rows;
 }
 
 function listSources(search: Search, clause: Clause): void {
@@ -101,37 +100,21 @@ function listSources(search: Search, clause: Clause): void {
     listSources(search, childOf(clause, clause.parameter));
   } else if (clause.kind == QUERY_OR) {
     for (let i: u32 = 0; i < spanLength(clause.items); i++) listSources(search, childOf(clause, i));
-  } else if (clause.kind >= QUERY_PHRASE) {
+  } else if (hasRanges(clause)) {
     clause.next = search.source;
     search.source = clause;
   }
-}
-
-/** What a clause's postings in a field begin with. A phrase uses its longest word, which is likely to be rare. */
-function keyOfRange(index: Index, clause: Clause, number: u32): Span {
-  if (clause.kind > QUERY_PREFIX) return postingKey(number, EMPTY_SPAN);
-  let word = textIn(clause.items, <u32>usesStem(clause, fieldAt(index.schema, number)));
-  for (let i: u32 = 1; clause.kind == QUERY_PHRASE && i < spanLength(clause.items); i++) {
-    if (spanLength(textIn(clause.items, i)) > spanLength(word)) word = textIn(clause.items, i);
-  }
-  return postingKey(number, word);
-}
-
-function endOfRange(index: Index, clause: Clause, key: Span): u32 {
-  const last = clause.kind >= QUERY_PREFIX ? key : withEnding(key, clause.kind == QUERY_STEMMED ? STEM : CUT);
-  addEffort(2 * SEARCH_EFFORT);
-  return searchTree(index.postings, last, EMPTY_SPAN, AFTER_PREFIX);
 }
 
 /** Adds the sources' rows to the candidates, until `until`. Returns true when all are added. */
 export function gatherCandidates(search: Search, until: u64): bool {
   while (search.source != null && !search.scansAll) {
     const clause = changetype<Clause>(search.source);
-    for (; search.sourceField < spanLength(clause.fields); search.sourceField++) {
+    for (; search.part < rangeCount(clause); search.part++) {
       if (effort >= until || !gatherRange(search, clause, until)) return false;
     }
     search.source = clause.next;
-    search.sourceField = 0;
+    search.part = 0;
   }
   return true;
 }
@@ -139,12 +122,12 @@ export function gatherCandidates(search: Search, until: u64): bool {
 /** The tree changes between steps, so a range is resumed at a record and not at a rank. */
 function gatherRange(search: Search, clause: Clause, until: u64): bool {
   const index = indexOf(search);
-  const number = fieldOfClause(clause, search.sourceField);
+  const tree = treeOfClause(index, clause);
+  const field = fieldAt(index.schema, fieldOfClause(clause, 0));
   const resume = changetype<usize>(search) + offsetof<Search>();
-  const key = keyOfRange(index, clause, number);
-  const end = endOfRange(index, clause, key);
-  const start = search.resumeBytes == 0 ? key : span(resume, search.resumeBytes);
-  let rank = searchTree(index.postings, start, EMPTY_SPAN, AT_KEY);
+  const end = findRange(index, clause, search.part) == 0 ? 0 : rangeEnd;
+  const start = search.resumeBytes == 0 ? rangeKey : span(resume, search.resumeBytes);
+  let rank = end == 0 ? 0 : searchTree(tree, start, EMPTY_SPAN, AT_KEY);
   let place = foundPlace;
   let tested = EMPTY_SPAN;
   let isWanted = true;
@@ -162,15 +145,15 @@ function gatherRange(search: Search, clause: Clause, until: u64): bool {
     if (clause.kind > QUERY_PREFIX && !equalSpans(head, tested)) {
       const ending: u32 = load<u8>(endOfSpan(head) - 1);
       const term = span(spanData(head) + 1, spanLength(head) - 2);
-      isWanted = ending == CUT || (ending == WHOLE && matchesTerm(clause, fieldAt(index.schema, number), term));
+      isWanted = ending == CUT || (ending == WHOLE && matchesTerm(clause, field, term));
       tested = head;
       repeats = 0;
     }
     if (isWanted) addCandidate(search, rowOfPosting(record));
     if (isWanted || ++repeats < REPEATS_MAX) {
-      place = stepPlace(index.postings, place, 1, ++rank);
+      place = stepPlace(tree, place, 1, ++rank);
     } else {
-      rank = searchTree(index.postings, head, EMPTY_SPAN, AFTER_PREFIX);
+      rank = searchTree(tree, head, EMPTY_SPAN, AFTER_PREFIX);
       place = foundPlace;
       addEffort(SEARCH_EFFORT);
     }

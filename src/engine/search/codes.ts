@@ -2,6 +2,7 @@
  * The compact forms (vectors.ts) of a vector field's values, by row. Signs need a centre near the mean of the vectors.
  * It is computed again once as many vectors have been written as there were the last time, and all signs then follow.
  */
+import { Span, spanData, spanLength } from "../base/span";
 import { FIELD_APPROXIMATE } from "../layout/search";
 import { allocateWork, free } from "../memory/heap";
 import { SLAB_SIZE } from "../memory/slab";
@@ -9,8 +10,8 @@ import { bytesOfCells, cellAt, claimCell, Column, formatColumn, freeDirectory, r
 import { addEffort, effort } from "./effort";
 import { Field, hasFieldFlag } from "./schema";
 import {
-  BYTE_LEVELS, fourOf, paddedDimensions, Rounded, ROUNDED_HEADER, roundVector, signBytes, Signs, SIGNS_HEADER,
-  writeSigns,
+  BYTE_LEVELS, centreBytes, fourOf, paddedDimensions, Rounded, ROUNDED_HEADER, roundVector, signBytes, Signs,
+  SIGNS_HEADER, writeSigns,
 } from "./vectors";
 
 /** Fewer signs estimate too badly, and the bytes of so short a vector are scanned quickly. */
@@ -22,6 +23,9 @@ const SAMPLED_NUMBERS: u32 = 1 << 20;
 /** Followed in memory by its two columns and the centre. */
 @unmanaged
 export class Codes {
+  /** recall.ts has estimated it for the centre `sampledVersion`. */
+  recall: f64;
+  sampledVersion: u32;
   bytes: Column;
   /** Empty unless there is a centre. */
   signs: Column;
@@ -43,7 +47,7 @@ export function codesOf(field: Field): Codes | null {
 export function addCodes(field: Field): bool {
   const hasSigns = hasFieldFlag(field, FIELD_APPROXIMATE) && field.dimensions >= SIGNED_DIMENSIONS_MIN;
   const head = <u32>(offsetof<Codes>() + 2 * offsetof<Column>());
-  const size = head + (hasSigns ? paddedDimensions(field) << 2 : 0);
+  const size = head + (hasSigns ? centreBytes(field) : 0);
   const block = allocateWork(size);
   if (block == 0) return false;
   memory.fill(block, 0, size);
@@ -55,6 +59,7 @@ export function addCodes(field: Field): bool {
   formatColumn(codes.signs, SIGNS_HEADER + signBytes(field), SLAB_SIZE);
   if (hasSigns) codes.centre = block + head;
   codes.writesUntilCentre = FIRST_CENTRE_AFTER;
+  codes.recall = 1;
   field.codes = block;
   return true;
 }
@@ -67,10 +72,12 @@ export function freeCodes(codes: Codes): void {
 }
 
 /** Returns false if out of memory. The row must then be written again before a scan may rely on its codes. */
-export function setCodes(codes: Codes, field: Field, id: u32, vector: usize): bool {
+export function setCodes(codes: Codes, field: Field, id: u32, vectors: Span): bool {
   const rounded = changetype<Rounded | null>(claimCell(codes.bytes, id));
   if (rounded == null) return false;
-  roundVector<i8>(rounded, vector, field, BYTE_LEVELS);
+  roundVector<i8>(rounded, spanData(vectors), field, BYTE_LEVELS);
+  // The codes have only the first of several vectors, so they must never rule the row out.
+  if (spanLength(vectors) > field.dimensions << 2) rounded.error = Infinity;
   if (codes.centre == 0) return true;
   const signs = changetype<Signs | null>(claimCell(codes.signs, id));
   if (signs == null) return false;

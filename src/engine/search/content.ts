@@ -4,7 +4,7 @@
  *   TAG, TEXT   a sequence of terms (text.ts)
  *   NUMERIC     an f64 for each value
  *   GEO         an f64 for each position, its geohash
- *   VECTOR      for JSON its floats. A hash has them in that form itself
+ *   VECTOR      for JSON the floats of each vector. A hash has its one in that form itself
  *
  * It is put together in the buffers of the JSON commands, which no command is using meanwhile.
  */
@@ -37,7 +37,7 @@ import { dictOf, treesOf } from "../value/value";
 import { addEffort } from "./effort";
 import { Field, fieldAt, fieldCount, hasFieldFlag, hasTerms, Schema } from "./schema";
 import {
-  endOfSpan, foldCase, termBytesFor, TEXT_SCRATCH_END, trimSpaces, writeBoundary, writeTags, writeWords,
+  countTerms, endOfSpan, foldCase, termBytesFor, TEXT_SCRATCH_END, trimSpaces, writeBoundary, writeTags, writeWords,
 } from "./text";
 import { areFinite } from "./vectors";
 
@@ -48,12 +48,17 @@ export class Content {
   expiresAt: i64;
   /** 0, or FAILED_... << 8 | the first field that could not be read. The others are there regardless. */
   failure: u32;
+  /** Its words, each counted with its field's weight as a whole number of at least 1. */
+  length: u32;
 }
 
 const ENDS: u32 = <u32>offsetof<Content>();
 const PRESENT: u32 = 1 << 31;
 /** In the units of layout/json.ts. It allows the longest document to be rendered, and the longest vector to be read. */
 const PATH_WORK_MAX: i64 = 32_000_000;
+
+/** The longest document's length then fits a u32. */
+const LENGTH_WEIGHT_MAX: f64 = 4096;
 
 // The types of values. A hash's values are raw.
 const RAW_VALUE: u32 = 0;
@@ -69,6 +74,9 @@ let expiresAt: i64 = 0;
 let valueBytes: u64 = 0;
 let problem: u32 = 0;
 let fieldStart: u32 = 0;
+/** The field's matches that are arrays, and whether one of them is no whole vector. */
+let arrays: u32 = 0;
+let isRagged = false;
 let sortText: Span = 0;
 
 @inline
@@ -87,11 +95,11 @@ export function fieldBytes(schema: Schema, content: Content | null, number: u32)
   return span(changetype<usize>(content) + start, (endEntry(content, number) & ~PRESENT) - start);
 }
 
-/** The floats of a vector field, or 0. `item` is the document whose content this is; JSON does not need it. */
-export function vectorOf(schema: Schema, content: Content, number: u32, item: usize): usize {
-  if (!isPresent(content, number)) return 0;
-  if (schema.isJson) return spanData(fieldBytes(schema, content, number));
-  return spanData(entryValue(findLiveEntry(dictOf(item), fieldAt(schema, number).path, 0)));
+/** The floats of a field's vectors. `item` is the document whose content this is; JSON does not need it. */
+export function vectorsOf(schema: Schema, content: Content, number: u32, item: usize): Span {
+  if (!isPresent(content, number)) return EMPTY_SPAN;
+  if (schema.isJson) return fieldBytes(schema, content, number);
+  return entryValue(findLiveEntry(dictOf(item), fieldAt(schema, number).path, 0));
 }
 
 export function beginReading(): void {
@@ -132,9 +140,12 @@ function visitValues(schema: Schema, field: Field, item: usize, time: i64, visit
       visitJson(schema, field, textOf(value), visit);
       continue;
     }
+    const before = packed().length;
     for (let at = firstMember(value); at != NO_NODE && mayContinue(32); at = nextMember(value, at)) {
       visitJson(schema, field, textOf(at), visit);
     }
+    arrays++;
+    isRagged = isRagged || packed().length - before != field.dimensions << 2;
   }
   return isFound;
 }
@@ -154,6 +165,7 @@ export function readContent(schema: Schema, item: usize, time: i64): Content | n
   const buffer = packed();
   const head = ENDS + (fieldCount(schema) << 2);
   let firstFailure: u32 = 0;
+  let length: u32 = 0;
   beginReading();
   buffer.length = head;
   expiresAt = (flagsOf(item) & VOLATILE) != 0 ? expiryOf(item) : NEVER;
@@ -161,12 +173,16 @@ export function readContent(schema: Schema, item: usize, time: i64): Content | n
   for (let number: u32 = 0; number < fieldCount(schema); number++) {
     const field = fieldAt(schema, number);
     fieldStart = buffer.length;
-    problem = 0;
+    problem = arrays = 0;
+    isRagged = false;
     const isFound = !hasFailed() && visitValues(schema, field, item, time, appendValue);
     const hasFloats = isFound && problem == 0 && field.kind == FIELD_VECTOR && schema.isJson;
-    if (hasFloats) checkVector(field, contentOf(buffer, fieldStart));
+    if (hasFloats) checkVectors(field, contentOf(buffer, fieldStart), isRagged ? 1 : max<u32>(arrays, 1));
     if (hasFailed()) problem = FAILED_SIZE;
     if (problem != 0) buffer.length = fieldStart;
+    if (field.kind == FIELD_TEXT) {
+      length += countTerms(contentOf(buffer, fieldStart)) * <u32>min(max(field.weight, 1), LENGTH_WEIGHT_MAX);
+    }
     if (problem != 0 && firstFailure == 0) firstFailure = (problem << 8) | number;
     store<u32>(buffer.data + (number << 2), buffer.length | (isFound && problem == 0 ? PRESENT : 0), ENDS);
   }
@@ -177,6 +193,7 @@ export function readContent(schema: Schema, item: usize, time: i64): Content | n
     const mayVanish = !schema.isJson && dictOf(item).expiring == dictOf(item).count;
     content.expiresAt = mayVanish ? min(expiresAt, earliestExpiry(dictOf(item))) : expiresAt;
     content.failure = firstFailure;
+    content.length = length;
   }
   endReading();
   return content;
@@ -199,7 +216,7 @@ function appendValue(schema: Schema, field: Field, value: Span, type: u32): void
   } else if (field.kind == FIELD_NUMERIC && (type == RAW_VALUE || type == NUMBER_VALUE)) {
     end = writeNumber(end, numberOf(value, type), FAILED_NUMBER);
   } else if (field.kind == FIELD_VECTOR && type == RAW_VALUE) {
-    checkVector(field, value);
+    checkVectors(field, value, 1);
   } else if (field.kind == FIELD_VECTOR && type == NUMBER_VALUE) {
     store<f32>(end, <f32>numberOf(value, type));
     end += 4;
@@ -210,8 +227,9 @@ function appendValue(schema: Schema, field: Field, value: Span, type: u32): void
   buffer.length = <u32>(end - buffer.data);
 }
 
-function checkVector(field: Field, floats: Span): void {
-  const isValid = spanLength(floats) == field.dimensions << 2 && areFinite(spanData(floats), field.dimensions);
+function checkVectors(field: Field, floats: Span, count: u32): void {
+  const numbers = count * field.dimensions;
+  const isValid = spanLength(floats) == numbers << 2 && areFinite(spanData(floats), numbers);
   if (!isValid) problem = FAILED_VECTOR;
 }
 
@@ -247,8 +265,7 @@ export function sortTextOf(schema: Schema, field: Field, item: usize, time: i64)
   beginReading();
   visitValues(schema, field, item, time, keepFirst);
   endReading();
-  if (hasFieldFlag(field, FIELD_SORTS_FOLDED)) foldCase(sortText);
-  return sortText;
+  return hasFieldFlag(field, FIELD_SORTS_FOLDED) ? foldCase(sortText) : sortText;
 }
 
 function keepFirst(_: Schema, __: Field, value: Span, type: u32): void {

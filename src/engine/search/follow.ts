@@ -47,7 +47,7 @@ function markRows(item: usize, isFreed: bool): void {
   }
 }
 
-function markRemoved(index: Index, row: Row): void {
+export function markRemoved(index: Index, row: Row): void {
   setStatus(index, row, REMOVED);
   state().hasDeadRows = true;
 }

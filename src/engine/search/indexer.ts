@@ -2,6 +2,7 @@
  * Brings rows up to date, in steps: during housekeeping, before a search, and after a run of commands that has left too
  * much to do. It may evict, but never makes a write fail. Without memory, rows stay changed.
  */
+import { EMPTY_SPAN } from "../base/span";
 import { listed, listedItem, listSegment } from "../bins/list";
 import { makeSpace } from "../eviction/reclaim";
 import { hashOf } from "../index/hash";
@@ -15,7 +16,7 @@ import { keepForWrites, restoreLimit } from "../memory/reads";
 import { SLAB_SIZE } from "../memory/slab";
 import { state } from "../state";
 import { clearCodes, codesOf, recentre, setCodes } from "./codes";
-import { Content, readContent, vectorOf } from "./content";
+import { Content, readContent, vectorsOf } from "./content";
 import { addEffort, effort, STEP_EFFORT } from "./effort";
 import {
   addRow, CHANGED, countBytes, findDocument, findRow, firstIndex, Index, nextIndex, queueOf, Row, rowAt, setStatus,
@@ -74,6 +75,18 @@ export function advance(index: Index, until: u64): u32 {
   index.debt = outcome == UP_TO_DATE ? 0 : index.debt - min(index.debt, effort - before);
   restoreLimit(kept);
   return outcome;
+}
+
+/** Goes on with an update that has begun, and begins none. Returns false if out of memory. */
+export function finishUpdate(index: Index, until: u64): bool {
+  const kept = keepForWrites(state().replicated != 0);
+  const hasRoom = index.removing.row != null || makeRoom();
+  // Making room may have begun to remove a row.
+  const update = index.removing.row != null ? index.removing : index.changing;
+  const hasMemory = hasRoom && continueUpdate(index, update, until);
+  countBytes(index);
+  restoreLimit(kept);
+  return hasMemory;
 }
 
 function takeStep(index: Index, until: u64): u32 {
@@ -159,9 +172,9 @@ function renewCodes(index: Index, row: Row, content: Content, item: usize): bool
     const field = fieldAt(index.schema, number);
     const codes = codesOf(field);
     if (codes == null) continue;
-    const vector = vectorOf(index.schema, content, number, item);
-    if (vector == 0) clearCodes(codes, row.id);
-    else if (!setCodes(codes, field, row.id, vector)) return false;
+    const vectors = vectorsOf(index.schema, content, number, item);
+    if (vectors == EMPTY_SPAN) clearCodes(codes, row.id);
+    else if (!setCodes(codes, field, row.id, vectors)) return false;
   }
   return true;
 }

@@ -2,7 +2,7 @@
 import { copyBytes } from "../base/bytes";
 import { equalSpans, Span, span, spanData, spanLength } from "../base/span";
 import {
-  EXCLUDES_MAX, EXCLUDES_MIN, FIELD_KEEPS_CASE, FIELD_STEMS, ORDER_SCORE, QUERY_ALL, QUERY_AND, QUERY_FUZZY, QUERY_GEO,
+  EXCLUDES_MAX, EXCLUDES_MIN, FIELD_KEEPS_CASE, FIELD_STEMS, QUERY_ALL, QUERY_AND, QUERY_FUZZY, QUERY_GEO,
   QUERY_INFIX, QUERY_MISSING, QUERY_NONE, QUERY_NOT, QUERY_NUMERIC, QUERY_OPTIONAL, QUERY_OR, QUERY_PHRASE,
   QUERY_PREFIX, QUERY_RANGE, QUERY_STEMMED, QUERY_SUFFIX,
 } from "../layout/search";
@@ -11,6 +11,7 @@ import { fieldBytes, isPresent } from "./content";
 import { addEffort } from "./effort";
 import { measure, targetAt } from "./nearest";
 import { childOf, Clause, fieldOfClause, indexOf, Search } from "./plan";
+import { relevanceOf, slotOfClause } from "./ranking";
 import { Field, fieldAt, hasFieldFlag, locateTexts, Schema, textIn } from "./schema";
 import {
   beginsWith, contains, endOfSpan, endsWith, foldCase, hasStem, isBoundary, isWithinEdits, stemOf, termAt,
@@ -31,7 +32,9 @@ export function prepareClause(clause: Clause, block: usize, schema: Schema): voi
   clause.items = locateTexts(block, clause.items);
   if (spanLength(clause.fields) == 0) return;
   if (hasFieldFlag(fieldAt(schema, fieldOfClause(clause, 0)), FIELD_KEEPS_CASE)) return;
-  for (let i: u32 = 0; i < spanLength(clause.items); i++) foldCase(textIn(clause.items, i));
+  for (let i: u32 = 0; i < spanLength(clause.items); i++) {
+    store<Span>(spanData(clause.items) + (i << 3), foldCase(textIn(clause.items, i)));
+  }
   if (clause.kind != QUERY_STEMMED) return;
   const copy = spanData(textIn(clause.items, 1));
   const stem = stemOf(textIn(clause.items, 0));
@@ -58,7 +61,7 @@ function unweightedScore(search: Search, clause: Clause): f64 {
     case QUERY_GEO: return zeroIf(hasNumberIn(search, clause));
     case QUERY_MISSING: return zeroIf(!isPresent(search.content, fieldOfClause(clause, 0)));
     case QUERY_RANGE: return zeroIf(measure(search, targetAt(search, clause.parameter), clause.first));
-    default: return scoreOfWords(search, clause);
+    default: return !hasWord(search, clause) ? NO_MATCH : slotOfClause(clause) == 0 ? 0 : relevanceOf(search, clause);
   }
 }
 
@@ -111,25 +114,19 @@ function isInCircle(clause: Clause, geohash: f64): bool {
   return distanceWithin(circle, geohash) != OUTSIDE;
 }
 
-function scoreOfWords(search: Search, clause: Clause): f64 {
+function hasWord(search: Search, clause: Clause): bool {
   const schema = indexOf(search).schema;
-  const isScored = search.plan.order == ORDER_SCORE && search.plan.keep != 0;
-  let score = NO_MATCH;
   for (let i: u32 = 0; i < spanLength(clause.fields); i++) {
     const field = fieldAt(schema, fieldOfClause(clause, i));
     const terms = fieldBytes(schema, search.content, fieldOfClause(clause, i));
     const end = endOfSpan(terms);
-    let occurrences: u32 = 0;
     addEffort(50 + 2 * spanLength(terms));
     for (let at = spanData(terms); at < end; at = endOfSpan(termAt(at))) {
       if (!matchesTerm(clause, field, termAt(at)) || isBoundary(at)) continue;
-      if (clause.kind == QUERY_PHRASE && !continuesPhrase(clause, endOfSpan(termAt(at)), end)) continue;
-      if (!isScored) return 0;
-      occurrences++;
+      if (clause.kind != QUERY_PHRASE || continuesPhrase(clause, endOfSpan(termAt(at)), end)) return true;
     }
-    if (occurrences != 0) score = max<f64>(score, 0) + field.weight * occurrences;
   }
-  return score;
+  return false;
 }
 
 /** For a phrase, whether the term is its first word. */

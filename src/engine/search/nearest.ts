@@ -10,19 +10,21 @@ import { QUERY_ALL } from "../layout/search";
 import { allocateWork } from "../memory/heap";
 import { Codes } from "./codes";
 import { cellAt, endOfPage, placeOfCell } from "./column";
-import { vectorOf } from "./content";
+import { vectorsOf } from "./content";
+import { findExpired } from "./counts";
 import { addEffort } from "./effort";
 import { indexOf, Probe, probeAt, queryOf, Search } from "./plan";
 import { CURRENT, findDocument } from "./rows";
 import { Field, fieldAt } from "./schema";
+import { endOfSpan } from "./text";
 import {
   BYTE_LEVELS, estimateOf, exactDistance, isBeyond, paddedDimensions, queryLevels, Rounded, ROUNDED_HEADER, roundVector,
-  signBytes, Signs, SIGNS_HEADER, writeCosines, writeSigns,
+  signBytes, signCount, Signs, SIGNS_HEADER, writeCosines, writeSigns,
 } from "./vectors";
 
 /** The estimates that are kept, for each wanted neighbour or unit of EF_RUNTIME. */
 const ESTIMATES_EACH: u64 = 20;
-const NEIGHBOURS_MIN: u32 = 10;
+export const NEIGHBOURS_MIN: u32 = 10;
 /** The signs pay only if there are this many rows for each kept estimate. */
 const ROWS_PER_ESTIMATE: u64 = 50;
 
@@ -60,15 +62,25 @@ export function targetAt(search: Search, i: u32): Target {
   return changetype<Target>(probeAt(search, i).target);
 }
 
+@inline
+function estimatesFor(neighbours: u32): u64 {
+  return ESTIMATES_EACH * max(neighbours, NEIGHBOURS_MIN);
+}
+
+/** Whether the field is large enough for its signs. */
+export function isApproximate(codes: Codes, neighbours: u32): bool {
+  return estimatesFor(neighbours) * ROWS_PER_ESTIMATE <= codes.signs.count;
+}
+
 /** `neighbours` is 0 if no row may be missed. Returns false if out of memory. */
 export function addTarget(search: Search, probe: Probe, neighbours: u32): bool {
   const field = fieldAt(indexOf(search).schema, probe.field);
   const codes = changetype<Codes>(field.codes);
-  const estimates = neighbours == 0 ? 0 : ESTIMATES_EACH * max(neighbours, NEIGHBOURS_MIN);
-  const usesSigns = estimates != 0 && estimates * ROWS_PER_ESTIMATE <= codes.signs.count && codes.outdated == 0;
+  const estimates = estimatesFor(neighbours);
+  const usesSigns = neighbours != 0 && isApproximate(codes, neighbours) && codes.outdated == 0;
   const signsAt = <u32>offsetof<Target>() + ROUNDED_HEADER + 2 * paddedDimensions(field);
   const cosinesAt = signsAt + SIGNS_HEADER + signBytes(field);
-  const estimatesAt = cosinesAt + 4 * (field.dimensions + 1);
+  const estimatesAt = cosinesAt + 4 * (signCount(field) + 1);
   const block = allocateWork(usesSigns ? estimatesAt + 4 * <u32>estimates : signsAt);
   if (block == 0) return false;
   const target = changetype<Target>(block);
@@ -89,7 +101,7 @@ export function addTarget(search: Search, probe: Probe, neighbours: u32): bool {
     target.cosines = block + cosinesAt;
     target.estimates = block + estimatesAt;
     target.estimateCount = <u32>estimates;
-    target.isUnfiltered = queryOf(search).kind == QUERY_ALL && indexOf(search).expiringRows == 0;
+    target.isUnfiltered = queryOf(search).kind == QUERY_ALL && findExpired(indexOf(search)) == 0;
     for (let i: u32 = 0; i < target.estimateCount; i++) store<f32>(target.estimates + (i << 2), Infinity);
   }
   roundVector<i16>(target.rounded, target.vector, field, queryLevels(field));
@@ -164,7 +176,7 @@ export function itemOf(search: Search): usize {
   return search.item;
 }
 
-/** Sets `distance` if the row that is being tested has a vector within the limit, and returns whether it has. */
+/** Sets `distance` if the tested row's nearest vector is within the limit, and returns whether it is. */
 export function measure(search: Search, target: Target, limit: f64): bool {
   const schema = indexOf(search).schema;
   const row = search.row;
@@ -173,9 +185,12 @@ export function measure(search: Search, target: Target, limit: f64): bool {
     addEffort(100 + target.field.dimensions / 4);
     if (rounded == null || isBeyond(target.rounded, rounded, target.field, limit)) return false;
   }
-  const vector = vectorOf(schema, search.content, target.number, schema.isJson ? 0 : itemOf(search));
-  if (vector == 0) return false;
-  const distance = exactDistance(target.vector, vector, target.field);
+  const vectors = vectorsOf(schema, search.content, target.number, schema.isJson ? 0 : itemOf(search));
+  let distance: f32 = NaN;
+  for (let at = spanData(vectors); at < endOfSpan(vectors); at += target.field.dimensions << 2) {
+    const own = exactDistance(target.vector, at, target.field);
+    if (!(distance <= own)) distance = own;
+  }
   if (distance <= limit) target.distance = distance;
   return distance <= limit;
 }

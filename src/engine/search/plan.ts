@@ -1,5 +1,5 @@
 /** A search: its plan, as search/wire.ts writes it, and its state between steps. */
-import { Span, spanLength } from "../base/span";
+import { Span, spanData, spanLength } from "../base/span";
 import { Content } from "./content";
 import { Index, Row } from "./rows";
 import { recordIn } from "./schema";
@@ -8,7 +8,7 @@ import { recordIn } from "./schema";
 @unmanaged
 export class Clause {
   weight: f64;
-  /** The bounds of a range of numbers; a longitude, a latitude and metres; or a radius. */
+  /** The bounds of a range of numbers; a longitude, a latitude and metres; a radius; or a slot (ranking.ts). */
   first: f64;
   second: f64;
   third: f64;
@@ -38,6 +38,10 @@ export class Plan {
   probes: Span;
   /** The hash fields or JSON paths to return. */
   returned: Span;
+  /** A list of f64, whose meaning depends on the flags. */
+  statistics: Span;
+  /** For `* SORTBY number`, a list with a clause for all numbers of that field (leading.ts). */
+  leading: Span;
   /** A bit for each bin. */
   lowBins: u64;
   highBins: u64;
@@ -56,7 +60,10 @@ export class Plan {
 export const CATCHING_UP: u32 = 0;
 export const GATHERING: u32 = 1;
 export const SCANNING: u32 = 2;
-export const REPLYING: u32 = 3;
+/** These two take the place of gathering and scanning. */
+export const COUNTING_WORDS: u32 = 3;
+export const ESTIMATING_RECALL: u32 = 4;
+export const REPLYING: u32 = 5;
 
 /** Followed in memory by space for a posting. */
 @unmanaged
@@ -74,21 +81,33 @@ export class Search {
   isVoid: bool;
   /** There was no memory to catch up, so neither postings nor codes can be relied on. */
   isBehind: bool;
+  /** counts.ts: the counters will be right once it has caught up; and the totals have been taken from them. */
+  isSettled: bool;
+  isCounted: bool;
+  /** The memory that it holds beyond the shard's limit. */
+  exemptPages: u32;
+  exemptBytes: u32;
 
   /** candidates.ts: later rows are newer than the search. Unless all are candidates, a bitmap has those that are. */
   rowLimit: u32;
   scansAll: bool;
   bitmap: usize;
-  /** The clause and the position in its fields whose postings are being read, and the length of the next one or 0. */
+  /** The clause and its range whose postings are being read, and the length of the next one or 0. */
   source: Clause | null;
-  sourceField: u32;
+  part: u32;
   resumeBytes: u32;
+  /** leading.ts: the clause, if it is used. */
+  leading: Clause | null;
+  /** recall.ts: the sample of the field `part`, or 0. */
+  sample: usize;
 
   /** scan.ts: the next row, and the target that rules rows out by their codes, or 0. */
   cursor: u32;
   screen: usize;
   total: u32;
   failures: u32;
+  /** Of the documents in `total`, while words are counted. */
+  length: u64;
   /** The row that is being tested, its content, and its item if that has been looked up. */
   row: Row;
   content: Content;
@@ -138,6 +157,16 @@ export function childOf(clause: Clause, i: u32): Clause {
 @inline
 export function fieldOfClause(clause: Clause, i: u32): u32 {
   return load<u8>(<usize>clause.fields + i);
+}
+
+@inline
+export function statisticAt(search: Search, slot: u32): f64 {
+  return load<f64>(spanData(search.plan.statistics) + (slot << 3));
+}
+
+@inline
+export function setStatistic(search: Search, slot: u32, value: f64): void {
+  store<f64>(spanData(search.plan.statistics) + (slot << 3), value);
 }
 
 @inline

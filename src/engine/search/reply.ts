@@ -4,7 +4,7 @@ import { cursorEntry, seek } from "../dict/cursor";
 import { entryName, entryValue } from "../dict/entry";
 import { findLiveEntry, isLiveEntry } from "../dict/expiry";
 import { Dict } from "../dict/header";
-import { FOUND_NUMBERS_SIZE, PLAN_RETURNS_ALL } from "../layout/search";
+import { FOUND_NUMBERS_SIZE, PLAN_COUNTS_WORDS, PLAN_ESTIMATES_RECALL, PLAN_RETURNS_ALL } from "../layout/search";
 import { TreeValue } from "../tree/header";
 import { replyOutput } from "../type/json/commands/replies";
 import { renderCompact } from "../type/json/document/render";
@@ -15,17 +15,22 @@ import { failed, failReply, hasSlack } from "../wire/reply";
 import { array, bulk, integer, nil } from "../wire/resp";
 import { beginReading, endReading, selectIn } from "./content";
 import { addEffort, effort } from "./effort";
-import { hasPlanFlag, Search } from "./plan";
+import { hasPlanFlag, Search, setStatistic } from "./plan";
 import { Found, freeFound, takeWorst } from "./results";
 import { Index } from "./rows";
 import { textIn } from "./schema";
 
 export function beginReply(search: Search, index: Index): void {
-  array(4 + search.heapCount);
-  integer(search.total);
+  const statistics = search.plan.statistics;
+  const hasStatistics = hasPlanFlag(search, PLAN_COUNTS_WORDS | PLAN_ESTIMATES_RECALL);
+  if (hasPlanFlag(search, PLAN_COUNTS_WORDS)) setStatistic(search, 0, <f64>search.length);
+  array(4 + <u32>hasStatistics + search.heapCount);
+  // A document that is newer than the counters may have been found.
+  integer(max(search.total, search.heapCount));
   integer(search.failures);
   integer(index.bytes);
   integer(index.postings.count);
+  if (hasStatistics) bulk(spanData(statistics), spanLength(statistics) << 3);
 }
 
 /** Returns true when the reply is complete, or has failed. */

@@ -13,6 +13,7 @@ import {
   PROBES_MAX, SORT_TEXT_MAX,
 } from "../layout/search";
 import { allocateWork, free } from "../memory/heap";
+import { releaseIdle } from "../memory/slab";
 import { compareTails } from "../tree/search";
 import { pinTrees } from "../tree/version";
 import { failure } from "../type/json/work";
@@ -32,6 +33,7 @@ export class Found {
   rank: f64;
   number: f64;
   distances: v128;
+  score: f64;
   key: Span;
   /** EMPTY_SPAN if there is none. */
   text: Span;
@@ -41,8 +43,8 @@ export class Found {
   pinned: usize;
 }
 
-/** The document that is being offered, beyond its sort text. */
-const OFFERED: usize = TEXT_SCRATCH_END + SORT_TEXT_MAX;
+/** The document that is being offered, beyond its folded sort text. */
+const OFFERED: usize = TEXT_SCRATCH_END + 2 * SORT_TEXT_MAX;
 const FIRST_CAPACITY: u32 = 16;
 
 @inline
@@ -88,13 +90,14 @@ function readSortValue(search: Search, found: Found): bool {
 }
 
 /** Keeps the row that is being tested if it is among the best so far. Returns false if out of memory. */
-export function offer(search: Search, rank: f64): bool {
+export function offer(search: Search, rank: f64, score: f64): bool {
   if (OFFERED + offsetof<Found>() > SCRATCH_DIGITS) ERROR("The offered document exceeds SCRATCH_TEXT.");
   if (offsetof<Found>("key") != FOUND_NUMBERS_SIZE) ERROR("The numbers of Found differ from those of the reply.");
   const plan = search.plan;
   if (plan.keep == 0) return true;
   const offered = changetype<Found>(OFFERED);
   offered.rank = rank;
+  offered.score = score;
   offered.number = hasPlanFlag(search, PLAN_FINDS_FAILED) ? search.content.failure : NaN;
   offered.key = keyOfRow(search.row);
   offered.text = EMPTY_SPAN;
@@ -126,6 +129,7 @@ function copyOffered(search: Search, offered: Found): Found | null {
   const found = changetype<Found>(block);
   const key = block + offsetof<Found>();
   found.rank = offered.rank;
+  found.score = offered.score;
   found.number = offered.number;
   for (let i: u32 = 0; i < PROBES_MAX; i++) {
     const distance: f32 = i < probeCount(search) ? targetAt(search, i).distance : NaN;
@@ -177,4 +181,6 @@ export function freeResults(search: Search): void {
   while (search.heapCount != 0) freeFound(foundAt(search, --search.heapCount));
   if (search.heap != 0) free(search.heap);
   if (search.open != 0) freeFound(changetype<Found>(search.open));
+  // Each size of the heap has left an empty slab, for which keys would be evicted.
+  if (search.heapCapacity > FIRST_CAPACITY) releaseIdle();
 }

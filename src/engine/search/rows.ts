@@ -8,7 +8,6 @@
  */
 import { Span, span, spanData, spanLength } from "../base/span";
 import { binOfItem } from "../bins/table";
-import { NEVER } from "../dict/entry";
 import { hashOf } from "../index/hash";
 import { findSlot, insert, remove, Root, slotOf } from "../index/table";
 import { physicalOf, rootOf } from "../keyspace/databases";
@@ -67,6 +66,15 @@ export class Update {
   field: u32;
   offset: u32;
   isAdding: bool;
+  hasLostWords: bool;
+}
+
+/** Of a bin's rows: those with sound content and their length, and those whose content has a failure. */
+@unmanaged
+export class Counters {
+  length: u64;
+  documents: u32;
+  failures: u32;
 }
 
 /** Followed in memory by its parts. */
@@ -83,14 +91,12 @@ export class Index {
   rowLimit: u32;
   unused: u32;
   postings: Tree;
+  numbers: Tree;
   queues: usize;
   /** Eviction must not wait for indexing, so removed rows have an update of their own. */
   changing: Update;
   removing: Update;
-  /** By bin, two u32: its rows with sound content, and those whose content has a failure. */
-  counts: usize;
-  /** Rows whose content has an expiry. */
-  expiringRows: u32;
+  counters: usize;
   /** Some keys may lack a row. The walk over the database goes on at this hash prefix. */
   isWalking: bool;
   walkPrefix: u32;
@@ -110,11 +116,12 @@ const ITEM_AT: u32 = (<u32>offsetof<Row>() + 3) & ~3;
 const TABLE_AT: u32 = (<u32>offsetof<Index>() + 7) & ~7;
 const ROWS_AT: u32 = TABLE_AT + <u32>offsetof<Root>();
 const POSTINGS_AT: u32 = ROWS_AT + <u32>offsetof<Column>();
-const QUEUES_AT: u32 = POSTINGS_AT + <u32>offsetof<Tree>();
+const NUMBERS_AT: u32 = POSTINGS_AT + <u32>offsetof<Tree>();
+const QUEUES_AT: u32 = NUMBERS_AT + <u32>offsetof<Tree>();
 const UPDATE_SIZE: u32 = (<u32>offsetof<Update>() + 3) & ~3;
 const UPDATES_AT: u32 = QUEUES_AT + 3 * <u32>offsetof<Queue>();
-const COUNTS_AT: u32 = UPDATES_AT + 2 * UPDATE_SIZE;
-const INDEX_SIZE: u32 = COUNTS_AT + 8 * SLOT_BINS;
+const COUNTERS_AT: u32 = UPDATES_AT + 2 * UPDATE_SIZE;
+const INDEX_SIZE: u32 = COUNTERS_AT + <u32>offsetof<Counters>() * SLOT_BINS;
 
 @inline
 export function firstIndex(): Index | null {
@@ -142,10 +149,11 @@ export function newIndex(definition: Span): Index | null {
   index.table = changetype<Root>(at + TABLE_AT);
   index.rows = formatColumn(changetype<Column>(at + ROWS_AT), 4, PAGE);
   index.postings = changetype<Tree>(at + POSTINGS_AT);
+  index.numbers = changetype<Tree>(at + NUMBERS_AT);
   index.queues = at + QUEUES_AT;
   index.changing = changetype<Update>(at + UPDATES_AT);
   index.removing = changetype<Update>(at + UPDATES_AT + UPDATE_SIZE);
-  index.counts = at + COUNTS_AT;
+  index.counters = at + COUNTERS_AT;
   index.isWalking = true;
   for (let number: u32 = 0; number < fieldCount(index.schema); number++) {
     const field = fieldAt(index.schema, number);
@@ -166,10 +174,15 @@ export function freeIndex(index: Index): void {
   free(changetype<usize>(index));
 }
 
+export function bytesOfPostings(index: Index): u64 {
+  const terms: u64 = index.postings.root == 0 ? 0 : nodeAt(index.postings.root).size;
+  return terms + (index.numbers.root == 0 ? 0 : nodeAt(index.numbers.root).size);
+}
+
 /** Call after the index has grown or shrunk. */
 export function countBytes(index: Index): void {
   let bytes = index.rowBytes + bytesOfCells(index.rows) + <u64>index.table.segments * PAGE;
-  if (index.postings.root != 0) bytes += nodeAt(index.postings.root).size;
+  bytes += bytesOfPostings(index);
   for (let number: u32 = 0; number < fieldCount(index.schema); number++) {
     const codes = codesOf(fieldAt(index.schema, number));
     if (codes != null) bytes += bytesOfCodes(codes);
@@ -264,14 +277,18 @@ export function swapContent(index: Index, row: Row, content: Content | null): Co
 }
 
 function countContent(index: Index, row: Row, content: Content, change: i32): void {
-  const counter = counterOf(index, row.bin, content.failure != 0);
-  store<u32>(counter, load<u32>(counter) + change);
-  if (content.expiresAt != NEVER) index.expiringRows += change;
+  const counters = countersOf(index, row.bin);
+  if (content.failure != 0) {
+    counters.failures += change;
+    return;
+  }
+  counters.documents += change;
+  counters.length += <i64>change * content.length;
 }
 
 @inline
-export function counterOf(index: Index, bin: u32, isFailed: bool): usize {
-  return index.counts + (bin << 3) + (<u32>isFailed << 2);
+export function countersOf(index: Index, bin: u32): Counters {
+  return changetype<Counters>(index.counters + bin * offsetof<Counters>());
 }
 
 @inline

@@ -3,26 +3,21 @@
  * meanwhile, or may have expired, is tested by what its key has at that moment.
  */
 import { spanLength } from "../base/span";
-import { isHiddenState, stateOfBin } from "../bins/table";
 import { now } from "../command/context";
-import { SLOT_BINS } from "../layout/bins";
 import {
-  ORDER_DISTANCE, PLAN_FINDS_FAILED, PLAN_IS_NEAREST, QUERY_ALL, QUERY_AND, QUERY_RANGE,
+  ORDER_DISTANCE, PLAN_COUNTS_WORDS, PLAN_FINDS_FAILED, PLAN_IS_NEAREST, QUERY_AND, QUERY_RANGE,
 } from "../layout/search";
 import { free } from "../memory/heap";
 import { nextCandidate } from "./candidates";
 import { Content, readContent } from "./content";
+import { isWantedBin } from "./counts";
 import { addEffort, effort } from "./effort";
 import { NO_MATCH, scoreOf } from "./match";
 import { addTarget, keepEstimate, measure, NEAR, nextNear, Target, targetAt } from "./nearest";
 import { childOf, Clause, hasPlanFlag, indexOf, probeAt, probeCount, queryOf, Search } from "./plan";
+import { countFormsOfRow } from "./ranking";
 import { foundAt, offer } from "./results";
-import { CHANGED, counterOf, CURRENT, findDocument, queueOf, REMOVED, Row, rowAt } from "./rows";
-
-function isWantedBin(search: Search, bin: u32): bool {
-  const bins = bin < 64 ? search.plan.lowBins : search.plan.highBins;
-  return ((bins >> <u64>bin) & 1) != 0 && !isHiddenState(stateOfBin(bin));
-}
+import { CHANGED, CURRENT, findDocument, Row, rowAt } from "./rows";
 
 /** Returns false if out of memory. */
 export function beginScan(search: Search): bool {
@@ -34,7 +29,7 @@ export function beginScan(search: Search): bool {
   }
   const screen = isNearest ? targetAt(search, plan.probe) : requiredRange(search, queryOf(search));
   if (!search.isBehind) search.screen = changetype<usize>(screen);
-  if (plan.keep == 0 && (isNearest || countAtOnce(search))) search.cursor = search.rowLimit;
+  if (plan.keep == 0 && isNearest) search.cursor = search.rowLimit;
   return true;
 }
 
@@ -49,19 +44,6 @@ function requiredRange(search: Search, clause: Clause): Target | null {
     if (target != null) return target;
   }
   return null;
-}
-
-/** Counts all documents without a scan, if that is possible. Clients ask FT.INFO for the number before every write. */
-function countAtOnce(search: Search): bool {
-  const index = indexOf(search);
-  const isCurrent = (queueOf(index, CHANGED).length | queueOf(index, REMOVED).length | index.expiringRows) == 0;
-  if (!isCurrent || index.isWalking || queryOf(search).kind != QUERY_ALL) return false;
-  for (let bin: u32 = 0; bin < SLOT_BINS; bin++) {
-    if (!isWantedBin(search, bin)) continue;
-    search.total += load<u32>(counterOf(index, bin, hasPlanFlag(search, PLAN_FINDS_FAILED)));
-    search.failures += load<u32>(counterOf(index, bin, true));
-  }
-  return true;
 }
 
 @inline
@@ -104,22 +86,34 @@ function testRow(search: Search, row: Row): bool {
   return hasMemory;
 }
 
+@inline
+function countMatch(search: Search, content: Content): void {
+  if (search.isCounted) return;
+  search.total++;
+  search.length += content.length;
+}
+
 function testContent(search: Search, content: Content): bool {
   const plan = search.plan;
   search.content = content;
-  search.failures += <u32>(content.failure != 0);
+  if (!search.isCounted) search.failures += <u32>(content.failure != 0);
   if ((content.failure != 0) != hasPlanFlag(search, PLAN_FINDS_FAILED)) return true;
+  if (hasPlanFlag(search, PLAN_COUNTS_WORDS)) {
+    countMatch(search, content);
+    countFormsOfRow(search);
+    return true;
+  }
   for (let i: u32 = 0; i < probeCount(search); i++) targetAt(search, i).distance = NaN;
   const score = scoreOf(search, queryOf(search));
   if (score == NO_MATCH) return true;
   if (!hasPlanFlag(search, PLAN_IS_NEAREST)) {
-    search.total++;
-    return offer(search, plan.order == ORDER_DISTANCE ? targetAt(search, plan.probe).distance : score);
+    countMatch(search, content);
+    return offer(search, plan.order == ORDER_DISTANCE ? targetAt(search, plan.probe).distance : score, score);
   }
   const target = targetAt(search, plan.probe);
   keepEstimate(target);
   if (!measure(search, target, target.limit)) return true;
-  if (!offer(search, target.distance)) return false;
+  if (!offer(search, target.distance, score)) return false;
   search.total = search.heapCount;
   if (search.heapCount == plan.keep) target.limit = foundAt(search, 0).rank;
   return true;

@@ -14,6 +14,8 @@ export class Field {
   separator: u32;
   dimensions: u32;
   metric: u32;
+  /** Of its terms' postings. */
+  group: u32;
   /** The shard sets it, for an indexed vector field (codes.ts). */
   codes: usize;
 }

@@ -7,18 +7,27 @@ import { argSpan, firstArg, setNow } from "../command/context";
 import { decidedNow } from "../expiry/undecided";
 import { INDEX_INCOMPLETE, INDEX_NOT_HERE, SEARCH_TIMED_OUT } from "../generated/texts";
 import { startSteps, SteppedJob } from "../job/job";
+import { PAGE } from "../layout/memory";
+import { PLAN_COUNTS_WORDS, PLAN_ESTIMATES_RECALL, PLAN_WAITS } from "../layout/search";
 import { allocateWork, free } from "../memory/heap";
+import { raiseLimits } from "../snapshot/allowance";
 import { state } from "../state";
+import { exempt, mostLent } from "../type/json/loan";
 import { failReply } from "../wire/reply";
 import { text } from "../wire/resp";
 import { addCandidate, beginCandidates, chooseSources, freeCandidates, gatherCandidates } from "./candidates";
+import { addCounters, beginSettling, settle } from "./counts";
 import { effort, STEP_EFFORT } from "./effort";
 import { advance, NO_ROOM, UP_TO_DATE } from "./indexer";
+import { chooseLeading, mayHaveMissed } from "./leading";
 import { prepareClause } from "./match";
 import {
-  CATCHING_UP, GATHERING, indexOf, Plan, precedes, probeAt, probeCount, queryOf, REPLYING, SCANNING, Search,
+  CATCHING_UP, COUNTING_WORDS, ESTIMATING_RECALL, GATHERING, hasPlanFlag, indexOf, Plan, precedes, probeAt, probeCount,
+  queryOf, REPLYING, SCANNING, Search,
 } from "./plan";
 import { POSTING_MAX } from "./postings";
+import { countFormsAtOnce } from "./ranking";
+import { endSample, estimateRecall } from "./recall";
 import { beginReply, continueReply } from "./reply";
 import { freeResults } from "./results";
 import { CHANGED, firstIndex, Index, queueOf, RETIRED } from "./rows";
@@ -29,6 +38,8 @@ import { copyBlock, locateTexts, mainRecord } from "./schema";
 class SearchJob extends SteppedJob {
   /** Null until every key has a row. */
   search: Search | null;
+  /** How often the leading numbers were too few. */
+  attempt: u32;
 }
 
 export function searchCommand(): void {
@@ -40,6 +51,8 @@ function step(job: SearchJob): bool {
   const request = mainRecord<Plan>(spanData(argSpan(firstArg)), spanLength(argSpan(firstArg)));
   let search = job.search;
   if (search != null && search.phase == REPLYING) return continueReply(search, until);
+  if ((request.flags & PLAN_WAITS) != 0 && (search == null || search.phase == CATCHING_UP)) job.since = state().nowMs;
+  setNow(decidedNow());
   if (request.timeoutMs != 0 && <f64>(state().nowMs - job.since) > request.timeoutMs) return refuse(SEARCH_TIMED_OUT);
   if (search == null || search.isVoid) {
     endSearch(job);
@@ -50,8 +63,7 @@ function step(job: SearchJob): bool {
     if (index.isWalking || index.unmarked != 0) return outcome == NO_ROOM && refuse(INDEX_INCOMPLETE);
     search = job.search = newSearch(index);
   }
-  setNow(decidedNow());
-  if (search != null && runPhases(search, until)) return search.phase == REPLYING && continueReply(search, until);
+  if (search != null && runPhases(job, search, until)) return search.phase == REPLYING && continueReply(search, until);
   failReply();
   return true;
 }
@@ -63,31 +75,91 @@ function refuse(error: u32): bool {
 }
 
 /** Returns false if out of memory. */
-function runPhases(search: Search, until: u64): bool {
-  const index = indexOf(search);
+function runPhases(job: SearchJob, search: Search, until: u64): bool {
   if (search.phase == CATCHING_UP) {
-    const outcome = advance(index, until);
-    const changed = queueOf(index, CHANGED).first;
-    const lags = changed != null && precedes(changed, search);
-    if (lags && outcome != NO_ROOM) return true;
-    const updated = index.changing.row;
-    if (updated != null) addCandidate(search, updated.id);
-    search.isBehind = lags;
-    if (lags) search.scansAll = true;
-    chooseSources(search);
-    search.phase = GATHERING;
+    if (!catchUp(search, until)) return true;
+    search.phase = choosePhase(search, job.attempt);
   }
   if (search.phase == GATHERING) {
     if (!gatherCandidates(search, until)) return true;
     if (!beginScan(search)) return false;
     search.phase = SCANNING;
   }
-  if (!scanRows(search, until)) return false;
-  if (!hasScanned(search)) return true;
-  beginReply(search, index);
+  if (search.phase == SCANNING) {
+    if (!scanOnLoan(search, until)) return false;
+    if (!hasScanned(search)) return true;
+    if (mayHaveMissed(search)) {
+      job.attempt++;
+      search.isVoid = true;
+      return true;
+    }
+    if (hasPlanFlag(search, PLAN_ESTIMATES_RECALL)) search.phase = ESTIMATING_RECALL;
+  }
+  if (search.phase == COUNTING_WORDS && !countFormsAtOnce(search, until)) return true;
+  if (search.phase == ESTIMATING_RECALL && !estimateRecall(search, until)) return true;
+  beginReply(search, indexOf(search));
   leaveIndex(search);
   search.phase = REPLYING;
   return true;
+}
+
+/** Returns true when the rows that were changed before the search are current, or there is no memory for that. */
+function catchUp(search: Search, until: u64): bool {
+  const index = indexOf(search);
+  // Going on with later changes could keep the index from ever settling.
+  const outcome = lags(search) || !search.isSettled ? advance(index, until) : UP_TO_DATE;
+  if (!lags(search) && !settle(search, until)) return false;
+  search.isBehind = lags(search);
+  if (search.isBehind && outcome != NO_ROOM) return false;
+  const updated = index.changing.row;
+  if (updated != null) addCandidate(search, updated.id);
+  if (search.isBehind) search.isSettled = false;
+  return true;
+}
+
+function lags(search: Search): bool {
+  const changed = queueOf(indexOf(search), CHANGED).first;
+  return changed != null && precedes(changed, search);
+}
+
+/** Chooses how the search goes on once it has caught up. */
+function choosePhase(search: Search, attempt: u32): u32 {
+  const countsWords = hasPlanFlag(search, PLAN_COUNTS_WORDS);
+  if (!search.isSettled) {
+    if (search.isBehind || countsWords) search.scansAll = true;
+    chooseSources(search);
+  } else if (countsWords) {
+    // Postings do not tell a row's bin.
+    if (addCounters(search)) return COUNTING_WORDS;
+    chooseSources(search);
+  } else if (search.plan.keep == 0) {
+    addCounters(search);
+    search.cursor = search.rowLimit;
+  } else if (chooseLeading(search, attempt)) {
+    addCounters(search);
+  } else {
+    search.scansAll = true;
+  }
+  return GATHERING;
+}
+
+/** The documents that it keeps are lent memory, so that a large LIMIT evicts no key. */
+function scanOnLoan(search: Search, until: u64): bool {
+  const s = state();
+  const pages = s.usedPages;
+  const bytes = s.usedBytes;
+  const lendable = mostLent() - min(<u32>(s.exemptBytes / PAGE), mostLent());
+  // With a log, the limit is the shard's capacity already.
+  const raised = s.replicated != 0 ? 0 : lendable;
+  raiseLimits(raised);
+  const hasMemory = scanRows(search, until);
+  raiseLimits(-raised);
+  const morePages = max(min(<i32>(s.usedPages - pages), <i32>raised), -<i32>search.exemptPages);
+  const moreBytes = max(min(<i32>(s.usedBytes - bytes), <i32>(lendable * PAGE)), -<i32>search.exemptBytes);
+  exempt(morePages, moreBytes);
+  search.exemptPages += morePages;
+  search.exemptBytes += moreBytes;
+  return hasMemory;
 }
 
 /** Null if out of memory. */
@@ -104,6 +176,8 @@ function newSearch(index: Index): Search | null {
   const plan = mainRecord<Plan>(block, spanLength(argSpan(firstArg)));
   plan.query += block;
   plan.probes += block;
+  plan.statistics += block;
+  plan.leading += block;
   plan.returned = locateTexts(block, plan.returned);
   search.block = block;
   search.plan = plan;
@@ -111,6 +185,7 @@ function newSearch(index: Index): Search | null {
   for (let i: u32 = 0; i < probeCount(search); i++) probeAt(search, i).vector += block;
   prepareClause(queryOf(search), block, index.schema);
   search.index = index;
+  beginSettling(search);
   search.number = ++index.searchCount;
   store<Search>(linkTo(index, null), search);
   beginCandidates(search);
@@ -140,6 +215,8 @@ function endSearch(job: SearchJob): void {
   leaveIndex(search);
   freeCandidates(search);
   freeResults(search);
+  endSample(search);
+  exempt(-search.exemptPages, -search.exemptBytes);
   for (let i: u32 = 0; i < probeCount(search); i++) {
     if (probeAt(search, i).target != 0) free(probeAt(search, i).target);
   }

@@ -1,6 +1,5 @@
 /** Replaces a row's content, and frees removed rows and dropped indexes. Freeing needs no memory and moves no item. */
 import { dropTable } from "../index/table";
-import { nodeAt } from "../memory/node";
 import { countUnowned } from "../snapshot/allowance";
 import { state } from "../state";
 import { clearTree } from "../tree/version";
@@ -11,8 +10,8 @@ import { addEffort, effort, STEP_EFFORT } from "./effort";
 import { firstSearch, nextSearch, precedes } from "./plan";
 import { isComplete, updatePostings } from "./postings";
 import {
-  CHANGED, countBytes, CURRENT, firstIndex, freeContent, freeIndex, freeRow, Index, nextIndex, queueOf, REMOVED,
-  removeRow, RETIRED, Row, rowAt, setStatus, swapContent, Update,
+  bytesOfPostings, CHANGED, countBytes, CURRENT, firstIndex, freeContent, freeIndex, freeRow, Index, nextIndex, queueOf,
+  REMOVED, removeRow, RETIRED, Row, rowAt, setStatus, swapContent, Update,
 } from "./rows";
 
 /** An evicted key's rows are freed at once, up to this effort. */
@@ -26,7 +25,7 @@ export function beginUpdate(index: Index, update: Update, row: Row, content: Con
   update.old = swapContent(index, row, content);
   update.field = 0;
   update.offset = 0;
-  update.isAdding = false;
+  update.isAdding = update.hasLostWords = false;
   for (let search = firstSearch(index); search != null; search = nextSearch(search)) addCandidate(search, row.id);
   addEffort(300);
 }
@@ -75,10 +74,16 @@ function sweepRow(index: Index, until: u64): bool {
   if (retired != null && (oldest == null || precedes(retired, oldest))) removeRow(index, retired);
   else if (index.removing.row != null) continueUpdate(index, index.removing, until);
   else if (removed == null) return false;
-  else if (removed == index.changing.row) setStatus(index, removed, CHANGED);
+  else if (removed == index.changing.row) postpone(index, removed);
   else beginUpdate(index, index.removing, removed, null);
   addEffort(50);
   return true;
+}
+
+/** The running searches will not wait for the row, so they cannot trust the counters. */
+function postpone(index: Index, removed: Row): void {
+  setStatus(index, removed, CHANGED);
+  for (let search = firstSearch(index); search != null; search = nextSearch(search)) search.isSettled = false;
 }
 
 /** Leaves an index that is in no list to be freed in steps. Its searches end. */
@@ -92,8 +97,9 @@ export function dropIndex(index: Index): void {
   index.next = changetype<Index | null>(s.droppedIndexes);
   s.droppedIndexes = changetype<usize>(index);
   s.hasDeadRows = true;
-  if (index.postings.root != 0) countUnowned(nodeAt(index.postings.root).size);
+  countUnowned(bytesOfPostings(index));
   clearTree(index.postings);
+  clearTree(index.numbers);
 }
 
 /** Frees a row, or else the index, which is the first of the dropped ones. */

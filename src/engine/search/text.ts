@@ -43,7 +43,7 @@ export function endOfSpan(bytes: Span): usize {
 /** The most bytes that the terms of a value take. */
 @inline
 export function termBytesFor(valueBytes: u32): u32 {
-  return valueBytes + valueBytes / 32 + 8;
+  return valueBytes + valueBytes / 2 + valueBytes / 32 + 8;
 }
 
 /** Completes a term whose bytes are at `start` + 1. Returns its end. */
@@ -58,24 +58,42 @@ function closeTerm(start: usize, length: u32): usize {
 /** Greek has two small sigmas for one capital, so the final one is folded to the other. */
 const FINAL_SIGMA: u32 = 0x3c2;
 const SIGMA: u32 = 0x3c3;
+/** Its lower case is an i and a combining dot, as in Redis and JavaScript. */
+const DOTTED_CAPITAL_I: u32 = 0x130;
+const COMBINING_DOT: u32 = 0x307;
 
-/** Lower case, in place. A letter whose length would change stays, as do bytes that are not UTF-8. */
-export function foldCase(bytes: Span): void {
-  for (let at = spanData(bytes), end = endOfSpan(bytes); at < end; ) {
+/** Lower case, in place. It may grow by half, for which there must be space. Bytes that are not UTF-8 stay. */
+export function foldCase(bytes: Span): Span {
+  let to = spanData(bytes);
+  let end = endOfSpan(bytes);
+  for (let at = to; at < end; ) {
     const byte: u32 = load<u8>(at);
-    if (byte - 0x41 < 26) store<u8>(at, byte | 0x20);
-    at += byte < 128 ? 1 : foldSequence(at, end);
+    const length = byte < 128 ? 0 : sequenceLength(at, end);
+    if (length == 0) {
+      store<u8>(to++, byte - 0x41 < 26 ? byte | 0x20 : byte);
+      at++;
+      continue;
+    }
+    const folded = <u32>(writeLower(STEM, codePointAt(at, length)) - STEM);
+    if (to + folded > at + length) {
+      // This makes room for all later letters too.
+      const room = <u32>(end - at) >> 1;
+      moveBytes(at + room, at, <u32>(end - at));
+      at += room;
+      end += room;
+    }
+    copyBytes(to, STEM, folded);
+    to += folded;
+    at += length;
   }
+  return span(spanData(bytes), <u32>(to - spanData(bytes)));
 }
 
-function foldSequence(at: usize, end: usize): u32 {
-  const length = sequenceLength(at, end);
-  if (length == 0) return 1;
-  const code = codePointAt(at, length);
+/** Returns the end. */
+function writeLower(to: usize, code: u32): usize {
+  if (code == DOTTED_CAPITAL_I) return writeCodePoint(writeCodePoint(to, 0x69), COMBINING_DOT);
   // The table ends there, as do the letters with a case.
-  const lower = code == FINAL_SIGMA ? SIGMA : code < 0x20000 ? <u32>casemap(code, 0) : code;
-  if (lower != code && writeCodePoint(STEM, lower) == STEM + length) copyBytes(at, STEM, length);
-  return length;
+  return writeCodePoint(to, code == FINAL_SIGMA ? SIGMA : code < 0x20000 ? <u32>casemap(code, 0) : code);
 }
 
 @inline
@@ -95,8 +113,8 @@ export function writeWords(to: usize, value: Span, schema: Schema, field: Field)
       store<u8>(to + ++length, load<u8>(at));
     }
     if (length == 0) continue;
-    foldCase(span(to + 1, length));
-    if (!isStopWord(schema, span(to + 1, length))) to = closeTerm(to, length);
+    const word = foldCase(span(to + 1, length));
+    if (!isStopWord(schema, word)) to = closeTerm(to, spanLength(word));
   }
   return to;
 }
@@ -114,6 +132,12 @@ export function isBoundary(at: usize): bool {
   return <u32>load<u8>(at) == LONG_TERM && load<u32>(at, 1) == 0;
 }
 
+export function countTerms(terms: Span): u32 {
+  let count: u32 = 0;
+  for (let at = spanData(terms); at < endOfSpan(terms); at = endOfSpan(termAt(at))) count += <u32>!isBoundary(at);
+  return count;
+}
+
 export function trimSpaces(start: usize, end: usize): Span {
   while (start < end && isSpace(load<u8>(start))) start++;
   while (start < end && isSpace(load<u8>(end - 1))) end--;
@@ -128,8 +152,8 @@ export function writeTags(to: usize, value: Span, field: Field): usize {
     const tag = trimSpaces(start, at);
     if (spanLength(tag) == 0 && !hasFieldFlag(field, FIELD_INDEXES_EMPTY)) continue;
     copyBytes(to + 1, spanData(tag), spanLength(tag));
-    if (!hasFieldFlag(field, FIELD_KEEPS_CASE)) foldCase(span(to + 1, spanLength(tag)));
-    to = closeTerm(to, spanLength(tag));
+    const copy = span(to + 1, spanLength(tag));
+    to = closeTerm(to, spanLength(hasFieldFlag(field, FIELD_KEEPS_CASE) ? copy : foldCase(copy)));
   }
   return to;
 }

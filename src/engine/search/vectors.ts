@@ -1,10 +1,11 @@
 /**
  * Arithmetic on float32 vectors and their two compact forms. *Bytes* are a vector scaled and rounded to 8 bits, with
  * the length of the rounding error, which gives a lower bound on any distance. *Signs* are a bit for each number of the
- * vector minus a centre, and give only an estimate. For the cosine, both describe the vector at length 1.
+ * vector minus a centre, after a rotation, and give only an estimate. For the cosine, both describe the vector at length 1.
  */
 import { METRIC_COSINE, METRIC_IP, METRIC_L2 } from "../layout/search";
 import { addEffort } from "./effort";
+import { rotate } from "./rotation";
 import { Field } from "./schema";
 
 /** The integers follow, padded with zeros to `paddedDimensions`. */
@@ -16,12 +17,12 @@ export class Rounded {
   error: f32;
 }
 
-/** The bits follow, padded with zeros to `signBytes`. */
+/** The bits follow, `signCount` of them. */
 @unmanaged
 export class Signs {
   /** Of the vector minus the centre. Never 0, as columns require. */
   length: f32;
-  /** The part of the estimate that is the same for every query. */
+  /** The part of the estimate that is the same for every query. NaN if the signs tell nothing. */
   bias: f32;
 }
 
@@ -37,8 +38,13 @@ export function paddedDimensions(field: Field): u32 {
 }
 
 @inline
+export function signCount(field: Field): u32 {
+  return (field.dimensions + 127) & ~127;
+}
+
+@inline
 export function signBytes(field: Field): u32 {
-  return ((field.dimensions + 127) & ~127) >> 3;
+  return signCount(field) >> 3;
 }
 
 /** As many 16-bit levels as let a product with bytes fit 32 bits. */
@@ -99,16 +105,27 @@ function integerProduct(query: usize, bytes: usize, count: u32): i32 {
   return i32x4.extract_lane(pairs, 0) + i32x4.extract_lane(pairs, 1);
 }
 
-/** Whether `exactDistance` is certain to exceed the limit. An overflow gives NaN, and so no certainty. */
+/** The product of the two rounded vectors. */
 @inline
-export function isBeyond(query: Rounded, row: Rounded, field: Field, limit: f64): bool {
+function roundedProduct(query: Rounded, row: Rounded, field: Field): f64 {
   const integers = integerProduct(
     changetype<usize>(query) + ROUNDED_HEADER, changetype<usize>(row) + ROUNDED_HEADER, paddedDimensions(field),
   );
+  return <f64>integers * query.scale * row.scale;
+}
+
+/** Orders rows as their distances from the query do, but for the rounding. */
+export function roughDistance(query: Rounded, row: Rounded, field: Field): f32 {
+  return <f32>((field.metric == METRIC_L2 ? <f64>row.length * row.length / 2 : 0) - roundedProduct(query, row, field));
+}
+
+/** Whether `exactDistance` is certain to exceed the limit. An overflow gives NaN, and so no certainty. */
+@inline
+export function isBeyond(query: Rounded, row: Rounded, field: Field, limit: f64): bool {
   const own: f64 = query.length;
   const other: f64 = row.length;
   const error = own * row.error + <f64>query.error * (other + row.error);
-  const most = <f64>integers * query.scale * row.scale + error;
+  const most = roundedProduct(query, row, field) + error;
   const least = field.metric == METRIC_L2 ? (own * own + other * other) * (1 - TOLERANCE) - 2 * most : 1 - most;
   return least - limit > TOLERANCE * abs(limit) + f32.MIN_NORMAL_VALUE && least < Infinity;
 }
@@ -153,22 +170,32 @@ export function fourOf(rounded: Rounded, i: u32): v128 {
   return f32x4.mul(f32x4.convert_i32x4_s(integers), f32x4.splat(rounded.scale));
 }
 
-/** `centre` has `paddedDimensions` floats. */
+/** The centre is followed by space for the rotation. */
+export function centreBytes(field: Field): u32 {
+  return 3 * (signCount(field) << 2);
+}
+
 export function writeSigns(to: Signs, rounded: Rounded, centre: usize, field: Field): void {
-  const bits = changetype<usize>(to) + SIGNS_HEADER;
+  const count = signCount(field);
+  const centred = centre + (count << 2);
+  const rotated = centred + (count << 2);
   let squares = f32x4.splat(0);
   let products = squares;
-  v128.store(bits + signBytes(field) - 16, squares);
-  for (let i: u32 = 0; i < paddedDimensions(field); i += 8, centre += 32) {
-    const low = f32x4.sub(fourOf(rounded, i), v128.load(centre));
-    const high = f32x4.sub(fourOf(rounded, i + 4), v128.load(centre, 16));
-    squares = f32x4.add(squares, f32x4.add(f32x4.mul(low, low), f32x4.mul(high, high)));
-    products = f32x4.add(products, f32x4.mul(low, v128.load(centre)));
-    products = f32x4.add(products, f32x4.mul(high, v128.load(centre, 16)));
-    store<u8>(bits + (i >> 3), i32x4.bitmask(low) | (i32x4.bitmask(high) << 4));
+  for (let i: u32 = 0; i < count; i += 4) {
+    const mean = v128.load(centre + (i << 2));
+    const four = i < paddedDimensions(field) ? f32x4.sub(fourOf(rounded, i), mean) : f32x4.splat(0);
+    squares = f32x4.add(squares, f32x4.mul(four, four));
+    products = f32x4.add(products, f32x4.mul(four, mean));
+    v128.store(centred + (i << 2), four);
+  }
+  rotate(rotated, centred, count);
+  for (let i: u32 = 0, at = rotated; i < count >> 3; i++, at += 32) {
+    const bits = i32x4.bitmask(v128.load(at)) | (i32x4.bitmask(v128.load(at, 16)) << 4);
+    store<u8>(changetype<usize>(to) + i, bits, SIGNS_HEADER);
   }
   to.length = max(sqrt(sumOfLanes(squares)), f32.MIN_NORMAL_VALUE);
   to.bias = field.metric == METRIC_IP ? -sumOfLanes(products) : sumOfLanes(squares) / 2;
+  if (rounded.error == Infinity) to.bias = NaN;
   addEffort(field.dimensions);
 }
 
@@ -177,8 +204,8 @@ export function writeSigns(to: Signs, rounded: Rounded, centre: usize, field: Fi
  * the query's length times the cosine of that angle.
  */
 export function writeCosines(to: usize, query: Signs, field: Field): void {
-  for (let differing: u32 = 0; differing <= field.dimensions; differing++) {
-    const angle = NativeMathf.PI * <f32>differing / <f32>field.dimensions;
+  for (let differing: u32 = 0; differing <= signCount(field); differing++) {
+    const angle = NativeMathf.PI * <f32>differing / <f32>signCount(field);
     store<f32>(to + (differing << 2), query.length * NativeMathf.cos(angle));
   }
   addEffort(16 * field.dimensions);

@@ -1,5 +1,6 @@
 /** `POST /v1/commands`: runs Redis commands given as JSON arrays. */
 
+import type { Socket } from 'node:net';
 import type { User } from '../../acceptor/acl/user.js';
 import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
@@ -29,6 +30,7 @@ export interface Caller {
   readonly user: User;
   /** The request comes from this machine. */
   readonly isLocal: boolean;
+  readonly socket: Socket;
 }
 
 type JsonWord = string | number | RawNumber;
@@ -52,7 +54,7 @@ export async function readCommands({ server }: HttpContext, body: Buffer): Promi
 /** Runs the commands and returns the response body. */
 export async function runCommands(
   context: HttpContext,
-  { user, isLocal }: Caller,
+  { user, isLocal, socket }: Caller,
   { commands, isOne, isAtomic }: ParsedCommands,
   { encoding, replyEncoding = encoding, db, mayWrite }: CommandOptions,
 ): Promise<JsonText> {
@@ -63,7 +65,7 @@ export async function runCommands(
   const requests = await slices.run(wordsOf(commands, encoding, mayWrite));
   const wantsBytes = replyEncoding !== 'utf8' || requests.some(isElementCommand);
   const purpose = isLocal ? 'local-commands' : 'commands';
-  const settled = await callCommands(context, requests, { purpose, database, user, isAtomic, wantsBytes });
+  const settled = await callCommands(context, requests, { purpose, database, user, isAtomic, wantsBytes, socket });
   return slices.run(responseOf(requests, settled, isOne, replyEncoding));
 }
 

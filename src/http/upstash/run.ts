@@ -65,11 +65,11 @@ async function run(context: HttpContext, caller: Caller, plans: readonly Plan[],
 
 async function call(
   context: HttpContext,
-  { user }: Caller,
+  { user, req }: Caller,
   commands: readonly Words[],
   isAtomic: boolean,
 ): Promise<readonly Reply[]> {
-  const options = { purpose: 'upstash', database: 0, user, isAtomic, wantsBytes: true } as const;
+  const options = { purpose: 'upstash', database: 0, user, isAtomic, wantsBytes: true, socket: req.socket } as const;
   return (await callCommands(context, commands, options)).map((outcome) => {
     if (outcome.status === 'fulfilled') return outcome.value;
     if (outcome.reason instanceof ReplyError) return outcome.reason;

@@ -10,10 +10,27 @@ export const decoded = (text: ByteString): string => Buffer.from(text, 'latin1')
 
 export const WORDS: readonly ByteString[] = [
   ...'run runs running Runner ran cat cats Cart card caring cared care fly flies flying happy happiness'.split(' '),
-  ..."a_b x1 42 7 Über über ÜBEL Straße ΟΔΟΣ οδος 日本語 éa e-mail co.uk it's".split(' '),
+  ..."a_b x1 42 7 Über über ÜBEL Straße STRAẞE İİzmir i̇i̇zmir ΟΔΟΣ οδος 日本語 éa e-mail co.uk it's".split(' '),
 ].map(utf8);
 export const TAGS: readonly ByteString[] = [
-  ...['red', 'Red', 'green', 'reddish', 'dark red', 'a-b', 'x.y@z', '1', '1.5', 'true', 'the', 'Ära', 'ära'],
+  ...[
+    'red',
+    'Red',
+    'green',
+    'reddish',
+    'dark red',
+    'a-b',
+    'x.y@z',
+    '1',
+    '1.5',
+    'true',
+    'the',
+    'Ära',
+    'ära',
+    'İ',
+    'ẞ',
+    'ß',
+  ],
   ...['a|b', '{c}', 'st*r', 'back\\slash', '$d', '"q"', "w'x'"],
 ].map(utf8);
 export const NUMBERS: readonly number[] = [0, 1, -1, 2, 2.5, 3, 10, -7.25, 100, 1e21, 1e-7, 2 ** 53];
@@ -39,12 +56,12 @@ function drawField(random: Random, on: Definition['on'], position: number): stri
   const type = random.pick(TYPES);
   // Two indexes then share only members of one type, and most documents suit both.
   const member = `m${TYPES.indexOf(type)}${position}`;
-  const paths = [`$.${member}`, `$["${member}"]`, ...(type === 'VECTOR' ? [] : [`$.${member}[*]`])];
+  const paths = [`$.${member}`, `$["${member}"]`, `$.${member}[*]`];
   const alias = ['AS', random.pick([`f${position}`, `meta.f${position}`, `f-${position}`])];
   const head = on === 'JSON' ? [random.pick(paths), ...alias] : [member, ...maybe(0.5, ...alias)];
   const own = {
     TAG: () => [...maybe(0.4, 'SEPARATOR', random.pick([',', ';'])), ...maybe(0.3, 'CASESENSITIVE')],
-    TEXT: () => [...maybe(0.3, 'NOSTEM'), ...maybe(0.5, 'WEIGHT', random.pick(['0.5', '2', '3']))],
+    TEXT: () => [...maybe(0.3, 'NOSTEM'), ...maybe(0.5, 'WEIGHT', random.pick(['0.5', '2', '3', '12']))],
     NUMERIC: () => [],
     GEO: () => [],
     VECTOR: () => [
@@ -68,6 +85,7 @@ export function drawSchema(random: Random, name: string): string[] {
   const prefixes = random.pick([[], ['a'], ['a:'], ['a:', 'b:'], ['a', 'ab:']]);
   return [
     ...[name, 'ON', on, ...(prefixes.length === 0 ? [] : ['PREFIX', `${prefixes.length}`, ...prefixes])],
+    ...random.pick([[], [], ['SCORE', '0.5']]),
     ...random.pick([[], [], ['STOPWORDS', '0'], ['STOPWORDS', '2', 'OF', 'cat']]),
     ...['SCHEMA', ...several(random.between(1, 7), (position) => drawField(random, on, position)).flat()],
   ];
@@ -94,7 +112,10 @@ export function drawHashValue(random: Random, field: Field): ByteString {
 
 export function drawJsonValue(random: Random, field: Field): unknown {
   if (random.chance(0.04)) return random.pick([null, null, [], [null], {}, true, 5, 'x', [[1]], [['x']], [1, 'x']]);
-  if (field.type === 'VECTOR') return drawVector(random, field.dimensions);
+  if (field.type === 'VECTOR') {
+    const vector = (): number[] => drawVector(random, field.dimensions);
+    return field.path.endsWith('[*]') && random.chance(0.8) ? several(random.between(1, 3), vector) : vector();
+  }
   const one = (): unknown => {
     if (field.type === 'NUMERIC') return random.pick(NUMBERS.slice(0, -3));
     if (field.type === 'GEO') return drawPlace(random).join(',');

@@ -10,7 +10,8 @@ import {
 } from '../../../src/coordinator/search/definition.js';
 import type { Probe, Query } from '../../../src/coordinator/search/plan.js';
 import { scoreOf as geohashOf, metresBetween, positionOf } from '../model/geo.js';
-import { decoded, memberOf, utf8 } from './documents.js';
+import { decoded, memberOf, several, utf8 } from './documents.js';
+import type { Relevance, WordQuery } from './relevance.js';
 
 /** A hash's fields, or a JSON object. */
 export type Members = Readonly<Record<string, unknown>>;
@@ -36,7 +37,7 @@ const SORTED_BYTES = 1024;
 const floatsOf = (bytes: ByteString): number[] => [
   ...new Float32Array(Uint8Array.from(Buffer.from(bytes, 'latin1')).buffer),
 ];
-const stemOf = (word: ByteString): ByteString => (/^[a-z]+$/.test(word) ? stem(word) : word);
+export const stemOf = (word: ByteString): ByteString => (/^[a-z]+$/.test(word) ? stem(word) : word);
 const parsed = (text: string): number =>
   /^[+-]?(inf|[\d.]+(e[+-]\d+)?)$/.test(text) ? Number(text.replace('inf', 'Infinity')) : Number.NaN;
 
@@ -75,6 +76,15 @@ function numbersOf(field: Field, value: unknown, isJson: boolean): number[] | un
   return numbers.some(Number.isNaN) ? undefined : numbers;
 }
 
+/** Each array that the path matches is a vector, or else all numbers together are one. Undefined for a wrong length. */
+function vectorsOf({ dimensions }: VectorField, matches: unknown[], numbers: number[]): number[][] | undefined {
+  const arrays = matches.filter((match) => Array.isArray(match));
+  const areWhole = arrays.every((array) => array.filter((value) => value !== null).length === dimensions);
+  const count = areWhole ? Math.max(arrays.length, 1) : 1;
+  if (numbers.length !== count * dimensions) return undefined;
+  return several(count, (i) => numbers.slice(i * dimensions, (i + 1) * dimensions));
+}
+
 function valuesOf(definition: Definition, field: Field, members: Members): Values | undefined {
   const isJson = definition.on === 'JSON';
   const matches = matchesOf(field, members);
@@ -83,8 +93,9 @@ function valuesOf(definition: Definition, field: Field, members: Members): Value
   if (field.type !== 'TAG' && field.type !== 'TEXT') {
     const numbers = values.map((value) => numbersOf(field, value, isJson));
     if (!numbers.every((one) => one !== undefined)) return undefined;
-    if (field.type === 'VECTOR' && !isMissing && numbers.flat().length !== field.dimensions) return undefined;
-    return { isMissing, terms: [], numbers, sortKey: numbers[0]?.[0] };
+    if (field.type !== 'VECTOR') return { isMissing, terms: [], numbers, sortKey: numbers[0]?.[0] };
+    const vectors = isMissing ? [] : vectorsOf(field, matches, numbers.flat());
+    return vectors && { isMissing, terms: [], numbers: vectors, sortKey: undefined };
   }
   const isGood = (value: unknown): boolean =>
     typeof value === 'string' || (typeof value === 'boolean' && field.type === 'TAG');
@@ -102,6 +113,39 @@ export function documentOf(definition: Definition, key: ByteString, members: Mem
   return { key, members, values: values.every((one) => one !== undefined) ? values : undefined };
 }
 
+function distanceOf(own: number[], other: number[], metric: VectorField['metric']): number {
+  const dot = (a: number[], b: number[]): number => a.reduce((sum, x, i) => sum + x * (b[i] as number), 0);
+  const [product, squares] = [dot(own, other), [dot(own, own), dot(other, other)]] as const;
+  const lengths = Math.sqrt(squares[0] * squares[1]);
+  const distances = {
+    IP: 1 - product,
+    L2: squares[0] + squares[1] - 2 * product,
+    COSINE: lengths === 0 ? 1 : Math.max(1 - product / lengths, 0),
+  };
+  return Math.fround(distances[metric]);
+}
+
+/** Whether a term of a field is what a query asks for. For a phrase, whether the phrase begins there. */
+export function termTest(
+  field: Field,
+  query: WordQuery,
+): (term: ByteString, at: number, terms: ByteString[]) => boolean {
+  const fold = field.type === 'TAG' && field.isCaseSensitive ? String : foldCase;
+  const words = ('words' in query ? query.words : [query.word]).map((word) => fold(word));
+  const word = words[0] as ByteString;
+  const isStemmed = field.type === 'TEXT' && field.isStemmed;
+  const tests: Record<typeof query.kind, ReturnType<typeof termTest>> = {
+    exact: (term) => term === word,
+    stemmed: (term) => (isStemmed ? [term, stemOf(term)].includes(stemOf(word)) : term === word),
+    prefix: (term) => term.startsWith(word),
+    suffix: (term) => term.endsWith(word),
+    infix: (term) => term.includes(word),
+    fuzzy: (term) => editDistance(decoded(term), decoded(word)) <= (query as { edits: number }).edits,
+    phrase: (_, at, terms) => words.every((one, i) => terms[at + i] === one),
+  };
+  return tests[query.kind];
+}
+
 /** One document under one query. */
 export class Candidate {
   readonly document: Document;
@@ -109,8 +153,10 @@ export class Candidate {
   readonly distances: (number | undefined)[] = [];
   readonly #fields: readonly Field[];
   readonly #probes: readonly Probe[];
+  readonly #relevance: Relevance;
 
-  constructor({ fields }: Definition, document: Document, probes: readonly Probe[]) {
+  constructor({ fields }: Definition, document: Document, probes: readonly Probe[], relevance: Relevance) {
+    this.#relevance = relevance;
     this.document = document;
     this.#fields = fields;
     this.#probes = probes;
@@ -122,17 +168,9 @@ export class Candidate {
 
   distanceTo(probe: number): number | undefined {
     const { field, vector } = this.#probes[probe] as Probe;
-    const [own, other] = [this.valuesOf(field).numbers.flat(), floatsOf(vector)];
-    if (own.length === 0) return undefined;
-    const dot = (a: number[], b: number[]): number => a.reduce((sum, x, i) => sum + x * (b[i] as number), 0);
-    const [product, squares] = [dot(own, other), [dot(own, own), dot(other, other)]] as const;
-    const lengths = Math.sqrt(squares[0] * squares[1]);
-    const distances = {
-      IP: 1 - product,
-      L2: squares[0] + squares[1] - 2 * product,
-      COSINE: lengths === 0 ? 1 : Math.max(1 - product / lengths, 0),
-    };
-    return Math.fround(distances[(this.#fields[field] as VectorField).metric]);
+    const { metric } = this.#fields[field] as VectorField;
+    const distances = this.valuesOf(field).numbers.map((own) => distanceOf(own, floatsOf(vector), metric));
+    return distances.length === 0 ? undefined : Math.min(...distances);
   }
 
   /** Undefined unless the document matches. */
@@ -177,27 +215,12 @@ export class Candidate {
         return this.distances[query.probe] !== undefined;
       }
       default:
-        return sumOf(query.fields.map((field) => this.#scoreIn(field, query)));
+        return query.fields.some((field) => this.#has(field, query)) && this.#relevance.of(this.document, query);
     }
   }
 
-  #scoreIn(position: number, query: Extract<Query, { fields: unknown }>): number | undefined {
-    const field = this.#fields[position] as Field;
-    const fold = field.type === 'TAG' && field.isCaseSensitive ? String : foldCase;
-    const words = ('words' in query ? query.words : [query.word]).map((word) => fold(word));
-    const word = words[0] as ByteString;
-    const isStemmed = field.type === 'TEXT' && field.isStemmed;
-    const tests: Record<typeof query.kind, (term: ByteString, at: number, terms: ByteString[]) => boolean> = {
-      exact: (term) => term === word,
-      stemmed: (term) => (isStemmed ? [term, stemOf(term)].includes(stemOf(word)) : term === word),
-      prefix: (term) => term.startsWith(word),
-      suffix: (term) => term.endsWith(word),
-      infix: (term) => term.includes(word),
-      fuzzy: (term) => editDistance(decoded(term), decoded(word)) <= (query as { edits: number }).edits,
-      phrase: (_, at, terms) => words.every((one, i) => terms[at + i] === one),
-    };
-    const occurrences = this.valuesOf(position).terms.flatMap((terms) => terms.filter(tests[query.kind])).length;
-    return occurrences === 0 ? undefined : occurrences * (field.type === 'TEXT' ? field.weight : 0);
+  #has(field: number, query: WordQuery): boolean {
+    return this.valuesOf(field).terms.some((terms) => terms.some(termTest(this.#fields[field] as Field, query)));
   }
 }
 

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { parseDefinition } from '../../../src/coordinator/search/create.js';
 import type { ByteString } from '../../../src/coordinator/search/definition.js';
+import { FIRST } from '../../../src/coordinator/search/inquiry.js';
 import { parseQuery } from '../../../src/coordinator/search/query.js';
 import { Search } from '../../../src/coordinator/search/search.js';
 import { encodePlan } from '../../../src/coordinator/search/wire.js';
@@ -46,7 +47,8 @@ function checkOne(random: Random, source: readonly string[]): void {
     for (let i = 0; i < DAMAGES_PER_QUERY; i++) {
       current = damaged(random, text);
       try {
-        encodePlan(1, new Search(definition, [current, ...rest]).plan(false, 1));
+        const search = new Search(definition, [current, ...rest]);
+        for (const round of [search.firstRound, [FIRST] as const]) encodePlan(1, search.plan(round, 1));
       } catch (error) {
         if (!(error instanceof Failure)) throw error;
         assert(Number(/ at offset (\d+) near ./s.exec(error.text)?.[1]) <= current.length, error.text);

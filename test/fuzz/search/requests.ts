@@ -4,11 +4,16 @@ import type { Random } from '../../support/random.js';
 import { utf8 } from './documents.js';
 import { Candidate, type Document, matchesOf } from './model.js';
 import { Queries } from './queries.js';
+import { Relevance } from './relevance.js';
 
 /** A reply of either protocol. Distances are float32 numbers. */
 export interface Result {
   readonly total: number;
-  readonly documents: readonly (readonly [key: ByteString, fields?: Record<string, unknown>])[];
+  readonly documents: readonly {
+    key: ByteString;
+    score: number | undefined;
+    fields: Record<string, unknown> | undefined;
+  }[];
 }
 
 type Ranked = Candidate & { readonly rank: number };
@@ -41,6 +46,8 @@ export class Request {
   readonly #distances: readonly ByteString[];
   readonly #sortBy: ByteString | undefined;
   readonly #sign: number;
+  readonly #hasScores: boolean;
+  readonly #isRanked: boolean;
   readonly #limit: readonly [number, number];
   /** Pairs of what is asked for and its name. */
   readonly #returned: readonly (readonly [ByteString, ByteString])[] | undefined;
@@ -54,6 +61,8 @@ export class Request {
     const sortable = fields.filter(({ type }) => type !== 'GEO' && type !== 'VECTOR').map((field) => field.name);
     this.#sortBy = random.chance(0.5) ? random.pick([...sortable, ...this.#distances]) : undefined;
     this.#sign = this.#sortBy !== undefined && random.chance(0.5) ? -1 : 1;
+    this.#hasScores = random.chance(0.4);
+    this.#isRanked = random.chance(0.9);
     this.#limit = random.pick([
       [0, 10],
       [0, keys],
@@ -70,6 +79,8 @@ export class Request {
       ...['FT.SEARCH', name, text, 'LIMIT', ...this.#limit.map(String)],
       ...(dialect === 1 ? [] : ['PARAMS', `${2 * parameters.size}`, ...[...parameters].flat(), 'DIALECT', '2']),
       ...(this.#sortBy === undefined ? [] : ['SORTBY', this.#sortBy, this.#sign < 0 ? 'DESC' : 'asc']),
+      ...(this.#hasScores ? ['WITHSCORES'] : []),
+      ...(this.#isRanked ? random.pick([[], ['SCORER', 'BM25STD']]) : ['SCORER', 'DOCSCORE']),
       ...(returned === undefined ? [] : ['RETURN', `${returned.length}`, ...returned]),
     ];
   }
@@ -78,12 +89,13 @@ export class Request {
     return this.#drawn.probes.findIndex((probe) => probe.name !== undefined && probe.name === name);
   }
 
-  #ordered(documents: readonly Document[]): Candidate[] {
+  #ordered(documents: readonly Document[]): Ranked[] {
     const { query, probes, nearest } = this.#drawn;
+    const relevance = new Relevance(this.#definition, documents);
     let found = documents.flatMap((document): Ranked[] => {
-      const candidate = new Candidate(this.#definition, document, probes);
+      const candidate = new Candidate(this.#definition, document, probes, relevance);
       const rank = document.values && candidate.score(query);
-      return rank === undefined ? [] : [Object.assign(candidate, { rank })];
+      return rank === undefined ? [] : [Object.assign(candidate, { rank: this.#isRanked ? rank : 1 })];
     });
     if (nearest !== undefined) {
       const { probe, count } = nearest;
@@ -111,7 +123,7 @@ export class Request {
     const [offset, count] = this.#limit;
     const isJson = this.#definition.on === 'JSON';
     const fieldsOf = (one: Candidate): Record<string, unknown> => {
-      const own = isJson ? [this.#sortBy ?? '$', '$'] : Object.keys(one.document.members);
+      const own = isJson ? [this.#sortBy ?? '$', '$'] : [this.#sortBy ?? [], Object.keys(one.document.members)].flat();
       const columns = this.#returned ?? [...this.#distances, ...own].map((name) => [name, name] as const);
       const entries = columns.map(([source, label]) => [label, this.#valueOf(one, source)]);
       return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
@@ -120,7 +132,11 @@ export class Request {
     const hasContent = this.#returned?.length !== 0;
     return {
       total: found.length,
-      documents: page.map((one) => (hasContent ? [one.document.key, fieldsOf(one)] : [one.document.key])),
+      documents: page.map((one) => ({
+        key: one.document.key,
+        score: this.#hasScores ? one.rank * this.#definition.score : undefined,
+        fields: hasContent ? fieldsOf(one) : undefined,
+      })),
     };
   }
 
@@ -132,18 +148,23 @@ export class Request {
       Object.fromEntries(
         pairsOf(list).map(([label, value]) => [label, isDistance(label) ? Math.fround(Number(value)) : value]),
       );
+    const documentOf = (key: unknown, score: unknown, list: unknown) => ({
+      key,
+      score: score === undefined ? undefined : Number(score),
+      fields: list === undefined ? undefined : fieldsOf(list),
+    });
     if (reply[0] !== 'attributes') {
       const [total, ...rest] = reply;
-      const hasContent = this.#returned?.length !== 0;
-      return {
-        total,
-        documents: hasContent ? pairsOf(rest).map(([key, list]) => [key, fieldsOf(list)]) : rest.map((key) => [key]),
-      };
+      const next = (isThere: boolean): unknown => (isThere ? rest.shift() : undefined);
+      const documents = [];
+      while (rest.length !== 0)
+        documents.push(documentOf(next(true), next(this.#hasScores), next(this.#returned?.length !== 0)));
+      return { total, documents };
     }
     const { results, total_results: total } = Object.fromEntries(pairsOf(reply));
     const documents = (results as unknown[]).map((result) => {
-      const { id, extra_attributes: list } = Object.fromEntries(pairsOf(result));
-      return list === undefined ? [id] : [id, fieldsOf(list)];
+      const { id, score, extra_attributes: list } = Object.fromEntries(pairsOf(result));
+      return documentOf(id, score, list);
     });
     return { total, documents };
   }

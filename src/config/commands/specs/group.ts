@@ -42,7 +42,7 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
   subcommand('publish', 3, 'messages', "Between nodes: publishes another group's messages in this one.", ADMIN),
   subcommand('refuse', 4, 'source move:integer', 'Between nodes: ends a move unless it was accepted.'),
   subcommand('roster', 3, 'report', 'Between nodes without disks: exchanges reports, leases and votes.', ADMIN),
-  subcommand('search', -7, 'bins round:integer digest command argument...', "Between nodes: runs this group's part of a search."),
+  subcommand('search', -7, 'bins round digest command argument...', "Between nodes: runs this group's part of a search."),
   subcommand('spread', 3, 'replicas:integer', 'Makes this cluster the first group of a partitioned one.'),
   subcommand('status', 2, '', 'Describes the groups, their bins and moves as JSON.', ADMIN),
 ]);

@@ -2,21 +2,23 @@
  * A search in a partitioned cluster. The client's node asks each group for the bins that it owns, and again for those
  * that have moved meanwhile. A group gets the client's arguments, since the engine trusts a plan.
  */
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { type Answer, type CommandContext, type Handlers, Pieces } from '../../../acceptor/clients/handler.js';
 import { ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import { type Command, commandByName } from '../../../config/commands/table.js';
 import { SLOT_BINS } from '../../../engine/layout/bins.js';
-import { Failure } from '../../../rings/messages/value.js';
+import { Failure, OK } from '../../../rings/messages/value.js';
 import { failureOfGroup } from '../../partition/everywhere/everywhere.js';
 import { decidingDefinitions } from '../../partition/everywhere/indexes.js';
 import { coverageOf } from '../../partition/everywhere/part.js';
 import { binsOfDatabase, type GroupId } from '../../partition/protocol/map.js';
 import { parseDefinition } from '../../search/create.js';
 import { type ByteString, bytesOf, type Definition } from '../../search/definition.js';
+import { REPEATED, type Round } from '../../search/inquiry.js';
 import { inquiryOf, noSuchIndex, readsIndex, wordsOf } from '../../search/reads.js';
 import { waiting } from '../partition/everywhere/helpers.js';
+import { LEFT, newController } from './leaving.js';
 import { askShards, catchUp, currentIndex, indexNamed, type ShardParts } from './shards.js';
 
 type Context = CommandContext<ShardParts & Environment>;
@@ -24,7 +26,8 @@ type Context = CommandContext<ShardParts & Environment>;
 interface Request {
   readonly command: Command;
   readonly words: readonly ByteString[];
-  readonly isRepeated: boolean;
+  readonly round: Round;
+  readonly signal: AbortSignal;
   /** Of the definition for which the user's rights have been checked, and by which the replies are merged. */
   readonly digest: string;
 }
@@ -35,12 +38,16 @@ type Share = readonly [bins: Uint8Array, ...replies: Buffer[]];
 /** A search waits until a new index has been built. */
 const SEARCH_MS = 120_000;
 const NOTHING: Share = [new Uint8Array()];
+/** In place of a round, and without bins, so that an older release does nothing. */
+const CANCEL = 'cancel';
+/** The searches for other groups by their ids, also those that were cancelled before they arrived. */
+const running = new Map<string, AbortController>();
 
 const digestOf = ({ source }: Definition): string => createHash('sha1').update(JSON.stringify(source)).digest('hex');
 
 async function shareOf(context: Context, request: Request, asked: Uint8Array): Promise<Share> {
   const { groups, ports, gate } = context.server;
-  const { command, words, isRepeated, digest } = request;
+  const { command, words, round, signal, digest } = request;
   const refusal = gate.refusal(command);
   if (refusal !== undefined) throw new Failure(refusal);
   await catchUp(context);
@@ -51,8 +58,8 @@ async function shareOf(context: Context, request: Request, asked: Uint8Array): P
   if (bins.length === 0) return NOTHING;
   const index = indexNamed(context, command, words[0] as ByteString);
   if (digestOf(index.definition) !== digest) throw new Failure('TRYAGAIN the groups define the index differently');
-  const plan = inquiryOf(command, index.definition, words).plan(isRepeated, bins.length / SLOT_BINS / ports.length);
-  const replies = await askShards(context, command, index, { ...plan, bins });
+  const plan = inquiryOf(command, index.definition, words).plan(round, bins.length / SLOT_BINS / ports.length);
+  const replies = await askShards(context, command, index, { ...plan, bins }, signal);
   // A count cannot be divided, so it is of no use if one of its bins has begun to move.
   return bins.every(isCovered) ? [bins, ...replies] : NOTHING;
 }
@@ -60,14 +67,25 @@ async function shareOf(context: Context, request: Request, asked: Uint8Array): P
 async function askGroup(context: Context, group: GroupId, request: Request, bins: Uint8Array): Promise<Share> {
   const { state, isDeparting, links } = context.server.groups;
   if (group === state?.id && !isDeparting) return shareOf(context, request, bins);
-  const { command, words, isRepeated, digest } = request;
-  const message = ['GROUP', 'SEARCH', bins, Number(isRepeated), digest, command.name, ...words.map(bytesOf)];
+  const { command, words, round, signal, digest } = request;
+  signal.throwIfAborted();
+  const id = randomUUID();
+  // An older release knows a repeated round only by this very text.
+  const text = round.join(' ') === `${REPEATED}` ? `${REPEATED}` : `${round.join(' ')}#${id}`;
+  const message = ['GROUP', 'SEARCH', bins, text, digest, command.name, ...words.map(bytesOf)];
+  const cancel = (): void => {
+    const cancelling = ['GROUP', 'SEARCH', '', `${CANCEL}#${id}`, digest, command.name, ''];
+    links.callGroup(group, cancelling, { purpose: CANCEL, timeoutMs: SEARCH_MS }).catch(() => {});
+  };
+  signal.addEventListener('abort', cancel);
   const call = () => links.callGroup(group, message, { purpose: 'search', wantsBytes: true, timeoutMs: SEARCH_MS });
   try {
     // After a broken link, the second attempt goes to another node.
     return (await call().catch((error) => (error instanceof ReplyError ? Promise.reject(error) : call()))) as never;
   } catch (error) {
-    throw failureOfGroup(group, error, false);
+    throw signal.aborted ? LEFT : failureOfGroup(group, error, false);
+  } finally {
+    signal.removeEventListener('abort', cancel);
   }
 }
 
@@ -88,10 +106,11 @@ export function askGroups(
   context: Context,
   definition: Definition,
   words: readonly ByteString[],
-  isRepeated: boolean,
+  round: Round,
+  signal: AbortSignal,
 ): Promise<Buffer[]> {
   const { everywhere } = context.server;
-  const request = { command: context.command, words, isRepeated, digest: digestOf(definition) };
+  const request = { command: context.command, words, round, signal, digest: digestOf(definition) };
   const open = new Set(binsOfDatabase(0));
   const replies: Buffer[] = [];
   // The groups are asked at the same time, so their own waits go to a copy, and the slow log deducts the wait once.
@@ -111,11 +130,21 @@ export function askGroups(
 
 async function searchForGroup(context: Context): Promise<Answer> {
   const [bins, round, digest, name, ...args] = context.args as [Uint8Array, ...Uint8Array[]];
-  const [isRepeated, sha, commandName] = wordsOf([round, digest, name] as Uint8Array[]) as [string, string, string];
+  const [text, sha, commandName] = wordsOf([round, digest, name] as Uint8Array[]) as [string, string, string];
   const command = commandByName(commandName);
   if (command === undefined || !readsIndex(command) || context.isQueued) throw new Error('this command is no search');
-  const request = { command, words: wordsOf(args), isRepeated: isRepeated === '1', digest: sha };
-  const share = await shareOf(context, request, Uint8Array.from(new Set(bins.subarray(0, SLOT_BINS))));
+  const [numbers = '', id = randomUUID()] = text.split('#');
+  const controller = running.get(id) ?? newController();
+  running.set(id, controller);
+  if (numbers === CANCEL) {
+    controller.abort(LEFT);
+    setTimeout(() => running.delete(id), SEARCH_MS).unref();
+    return OK;
+  }
+  const own = numbers.split(' ').map(Number) as unknown as Round;
+  const request = { command, words: wordsOf(args), round: own, signal: controller.signal, digest: sha };
+  const asked = Uint8Array.from(new Set(bins.subarray(0, SLOT_BINS)));
+  const share = await shareOf(context, request, asked).finally(() => running.delete(id));
   const bulks = share.flatMap((bytes) => [`$${bytes.length}\r\n`, bytes, '\r\n']);
   return new Pieces([`*${share.length}\r\n`, ...bulks].map((one) => (Buffer.isBuffer(one) ? one : Buffer.from(one))));
 }

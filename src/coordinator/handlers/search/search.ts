@@ -10,24 +10,24 @@ import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import { ACCESS_READ } from '../../../engine/layout/rights.js';
 import { LongWriter } from '../../request/long-reply.js';
 import type { ByteString } from '../../search/definition.js';
-import { type Inquiry, ReplyReader } from '../../search/inquiry.js';
+import { type Inquiry, ReplyReader, type Round } from '../../search/inquiry.js';
 import type { Part } from '../../search/plan.js';
 import { inquiryOf, OTHER_DATABASE, wordsOf } from '../../search/reads.js';
 import { askGroups, definitionInCluster } from './groups.js';
+import { untilClientLeaves } from './leaving.js';
 import { askShards, currentIndex, type ShardParts } from './shards.js';
 
 type Context = CommandContext<ShardParts & Environment & ClientParts>;
 
-function* answerOf(
-  context: Context,
+function* merge(
   inquiry: Inquiry,
-  isRepeated: boolean,
+  round: Round,
   replies: readonly Buffer[],
-): Steps<Answer | undefined> {
+  writer: LongWriter,
+): Steps<Round | undefined> {
   const parts: Part[] = [];
   for (const reply of replies) parts.push(yield* new ReplyReader(reply).part());
-  const writer = new LongWriter(context);
-  return (yield* inquiry.reply(isRepeated, parts, writer)) ? writer.end('') : undefined;
+  return yield* inquiry.reply(round, parts, writer);
 }
 
 export async function readIndex(context: Context): Promise<Answer> {
@@ -40,11 +40,14 @@ export async function readIndex(context: Context): Promise<Answer> {
   const refusal = server.access.prefixRefusal(connection, command, definition.prefixes, ACCESS_READ);
   if (refusal !== undefined) return refusal;
   const inquiry = inquiryOf(command, definition, words);
-  for (let isRepeated = false; ; isRepeated = true) {
-    const replies = await (index === undefined
-      ? askGroups(context, definition, words, isRepeated)
-      : askShards(context, command, index, inquiry.plan(isRepeated, 1 / server.ports.length)));
-    const answer = await server.slices.run(answerOf(context, inquiry, isRepeated, replies), context);
-    if (answer !== undefined) return answer;
-  }
+  const writer = new LongWriter(context);
+  await untilClientLeaves(context, async (signal) => {
+    for (let round: Round | undefined = inquiry.firstRound; round !== undefined; ) {
+      const replies: Buffer[] = await (index === undefined
+        ? askGroups(context, definition, words, round, signal)
+        : askShards(context, command, index, inquiry.plan(round, 1 / server.ports.length), signal));
+      round = await server.slices.run(merge(inquiry, round, replies, writer), context);
+    }
+  });
+  return writer.end('');
 }

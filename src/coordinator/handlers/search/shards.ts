@@ -93,29 +93,39 @@ function* takeReplies(results: readonly InternalResult[]): Steps<Buffer[]> {
   }
 }
 
-async function send(context: Context, plan: Buffer): Promise<InternalResult[]> {
+async function send(context: Context, plan: Buffer, signal: AbortSignal): Promise<InternalResult[]> {
   const { ports, internal, dispatcher } = context.server;
   const { longLocks, log } = dispatcher;
   for (const { shard } of ports) {
     const error = longLocks.shards.has(shard) ? await waiting(context, longLocks.admit(shard)) : undefined;
     if (error !== undefined) throw new Failure(error);
   }
-  const call = () => Promise.all(ports.map(({ shard }) => internal.call(shard, SEARCH, [plan])));
-  return log === undefined || ports.length === 1 ? call() : log.pause.during(call);
+  const call = () => Promise.all(ports.map(({ shard }) => internal.call(shard, SEARCH, [plan], { signal })));
+  signal.throwIfAborted();
+  const results = await (log === undefined || ports.length === 1 ? call() : log.pause.during(call));
+  if (signal.aborted) for (const result of results) result.drop();
+  signal.throwIfAborted();
+  return results;
 }
 
 /** Resolves to each shard's reply. */
-export async function askShards(context: Context, command: Command, index: Index, plan: Plan): Promise<Buffer[]> {
+export async function askShards(
+  context: Context,
+  command: Command,
+  index: Index,
+  plan: Plan,
+  signal: AbortSignal,
+): Promise<Buffer[]> {
   const { indexes, slices } = context.server;
   const { name } = index.definition;
   const encoded = encodePlan(index.id, plan);
-  let results = await send(context, encoded);
+  let results = await send(context, encoded, signal);
   if (results.some(({ error }) => error === NOT_HERE)) {
     for (const result of results) result.drop();
     // An index that has been created again was missing in between.
     if (indexes.find(name)?.id === index.id) await indexes.resend();
     if (indexes.find(name)?.id !== index.id) throw noSuchIndex(command, name);
-    results = await send(context, encoded);
+    results = await send(context, encoded, signal);
   }
   return slices.run(takeReplies(results), context);
 }

@@ -7,7 +7,7 @@ import { Failure } from '../../../rings/messages/value.js';
 import { binsOfDatabase } from '../../partition/protocol/map.js';
 import { parseDefinition } from '../../search/create.js';
 import type { ByteString, Index } from '../../search/definition.js';
-import { ReplyReader } from '../../search/inquiry.js';
+import { ReplyReader, type Round } from '../../search/inquiry.js';
 import type { Part } from '../../search/plan.js';
 import { checkRequest, inquiryOf, noSuchIndex, OTHER_DATABASE } from '../../search/reads.js';
 import { encodePlan } from '../../search/wire.js';
@@ -57,12 +57,12 @@ function* answer(call: OpenCall, command: Command, args: readonly Argument[], wr
   // A flush drops the indexes only when its unit ends, because it may be rolled back.
   if (index === undefined || dropsIndexes(unit.flushed)) throw noSuchIndex(command, words[0] as ByteString);
   const inquiry = inquiryOf(command, index.definition, words);
-  for (let isRepeated = false; ; isRepeated = true) {
-    const plan = encodePlan(index.id, inquiry.plan(isRepeated, 1 / unit.engines.length)).toString('latin1');
+  for (let round: Round | undefined = inquiry.firstRound; round !== undefined; ) {
+    const plan = encodePlan(index.id, inquiry.plan(round, 1 / unit.engines.length)).toString('latin1');
     const parts: Part[] = [];
     for (const shard of unit.engines.keys())
       parts.push(yield* (yield* ask(call, SEARCH, shard, plan, CONTEXT_UNCOUNTED)).part());
-    if (yield* inquiry.reply(isRepeated, parts, writer)) return;
+    round = yield* inquiry.reply(round, parts, writer);
   }
 }
 

@@ -43,7 +43,7 @@ let parkedBytes: u32 = 0;
 
 /** It includes the replies of earlier commands that are still being sent, and a unit's overdraft. */
 @inline
-function mostLent(): u32 {
+export function mostLent(): u32 {
   return min(max((state().targetPages - state().snapshotPages) / LOAN_SHARE, LOAN_MIN_PAGES), LOAN_MAX_PAGES);
 }
 

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { parseDefinition } from '../../../../src/coordinator/search/create.js';
+import { FIRST } from '../../../../src/coordinator/search/inquiry.js';
 import type { Query } from '../../../../src/coordinator/search/plan.js';
 import { Search } from '../../../../src/coordinator/search/search.js';
 import type { Failure } from '../../../../src/rings/messages/value.js';
@@ -26,7 +27,7 @@ function shown(query: Query): string {
 function parse(text: string, dialect: number, options = ''): string {
   try {
     const rest = [...PARAMS, 'DIALECT', `${dialect}`, ...(options === '' ? [] : options.split(' '))];
-    return shown(new Search(definition, [text, ...rest]).plan(false, 1).query);
+    return shown(new Search(definition, [text, ...rest]).plan([FIRST], 1).query);
   } catch (error) {
     return (error as Failure).text;
   }
@@ -100,13 +101,28 @@ describe('queries', () => {
     for (const dialect of [1, 2]) expect(parse(text, dialect)).toContain(limit);
   });
 
+  it.each([
+    ['a\\-b\\ c', 'a-b c'],
+    ['a\\\\b', 'a\\b'],
+    ['C:\\temp\\', 'C:\\temp\\'],
+  ])('drops a backslash of %s only before punctuation or a space', (value, meant) => {
+    const queryOf = (text: string): string =>
+      shown(new Search(definition, [text, 'PARAMS', '2', 'p', value, 'DIALECT', '2']).plan([FIRST], 1).query);
+    expect([queryOf('@g:{$p}'), queryOf('$p'), queryOf(`@g:{"${value}x"}`)]).toEqual([
+      `exact<${meant}>:g`,
+      meant,
+      `exact<${meant}x>:g`,
+    ]);
+  });
+
   it('counts each use of a parameter, and each vector', () => {
     expect(parse('$long $long', 2)).toContain('longer than 65536 bytes');
     expect(parse('@v:[VECTOR_RANGE 1 $v] '.repeat(5), 2)).toContain('more than 4 vectors');
   });
 
   it.each([
-    ['withscores', "ERR ringshard's search has no WITHSCORES"],
+    ['explainscore', "ERR ringshard's search has no EXPLAINSCORE"],
+    ['SCORER TFIDF', "ERR ringshard's search has no SCORER TFIDF, only BM25STD and DOCSCORE"],
     ['SLOP 1', "ERR ringshard's search has no SLOP"],
     ['LANGUAGE german', "ERR ringshard's search has no LANGUAGE german, only english"],
     ['SORTBY v', "ERR ringshard's search has no SORTBY for a VECTOR field"],

@@ -75,6 +75,11 @@ describe('FT.SEARCH', () => {
     expect(await ask(words)).toEqual([3, 'h:2', texts[0], 'h:1', texts[1], 'h:3', texts[2]]);
   });
 
+  it('returns the field of SORTBY by its alias too', async () => {
+    const [, , fields] = (await ask('FT.SEARCH h two SORTBY num')) as string[][];
+    expect(fields?.slice(0, 6)).toEqual(['num', '2', 't', 'two', 'n', '2']);
+  });
+
   it('returns JSON values as Redis does', async () => {
     const fields = ['s', 'a"é', '$.b', '1', '$.z', null, '$.o', '[{}]'];
     expect(await ask('FT.SEARCH j * RETURN 6 s $.b $.z $.o $.none other')).toEqual([1, 'j:1', fields]);
@@ -178,8 +183,50 @@ it('FT.INFO shows what RedisVL compares with its schema: stop words only if give
   await ask('FT.DROPINDEX own');
 });
 
-it('takes both forms of a small sigma for the capital', async () => {
-  await ask(['HSET', 'h:greek', 't', Buffer.from('ΟΔΟΣ')]);
-  expect(await ask(['FT.SEARCH', 'h', Buffer.from('οδος'), 'NOCONTENT'])).toEqual([1, 'h:greek']);
-  await ask('DEL h:greek');
+it.each([
+  ['ΟΔΟΣ', 'οδος'],
+  ['STRAẞE', 'straße'],
+  ['İİİ', 'i̇i̇i̇'],
+])('finds %s by %s', async (stored, asked) => {
+  await ask(['HSET', 'h:case', 't', Buffer.from(stored)]);
+  expect(await ask(['FT.SEARCH', 'h', Buffer.from(asked), 'NOCONTENT'])).toEqual([1, 'h:case']);
+  await ask('DEL h:case');
+});
+
+describe('a JSON index', () => {
+  beforeAll(() => ask(['JSON.SET', 'k:1', '$', '{"kind":"x","chunks":[[1],[5]]}'], 'JSON.SET k:2 $ {"chunks":[[3]]}'));
+
+  it('reads a path without its first dot', async () => {
+    await ask('FT.CREATE dotless ON JSON PREFIX 1 k: SCHEMA $kind AS kind TAG');
+    expect(await ask('FT.SEARCH dotless @kind:{x} RETURN 1 kind')).toEqual([1, 'k:1', ['kind', 'x']]);
+  });
+
+  it('finds a document once, by the nearest of its vectors', async () => {
+    const field = '$.chunks[*] AS v VECTOR HNSW 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2';
+    await ask(`FT.CREATE chunks ON JSON PREFIX 1 k: SCHEMA ${field}`);
+    const words = ['FT.SEARCH', 'chunks', '*=>[KNN 5 @v $v AS d]', 'RETURN', 1, 'd', 'DIALECT', 2, 'PARAMS', 2, 'v'];
+    expect(await ask([...words, vector(6)])).toEqual([2, 'k:1', ['d', '1'], 'k:2', ['d', '9']]);
+  });
+});
+
+describe('scores', () => {
+  const line = ['FT.SEARCH', 'ranked', 'text ~more', 'WITHSCORES', 'NOCONTENT'];
+
+  beforeAll(() =>
+    ask(
+      'FT.CREATE ranked PREFIX 1 r: SCHEMA t TEXT',
+      ['HSET', 'r:1', 't', 'some text here'],
+      ['HSET', 'r:2', 't', 'some text more words here'],
+    ),
+  );
+
+  it("are Redis's, in RESP2 and RESP3", async () => {
+    expect(await everyWay(line)).toEqual(thrice([2, 'r:2', '0.7942396779178669', 'r:1', '0.203092367479523']));
+    const [, reply] = await stack.askAll(['HELLO', 3], line, ['HELLO', 2]);
+    expect(reply).toContain('%3\r\n+id\r\n$3\r\nr:2\r\n+score\r\n,0.7942396779178669\r\n+values\r\n');
+  });
+
+  it("are all the index's SCORE with DOCSCORE", async () => {
+    expect(await ask([...line, 'SCORER', 'DOCSCORE'])).toEqual([2, 'r:1', '1', 'r:2', '1']);
+  });
 });

@@ -104,6 +104,18 @@ describe('a search amid writes', () => {
     expect(new Set(documents.map(({ tag }) => tag))).toEqual(new Set(['a']));
   });
 
+  it('finds the highest numbers, although those that were highest at its start go', async () => {
+    const stack = steppingStack();
+    await createIndex(stack, 'SCHEMA n NUMERIC');
+    await sendMany(stack, 20_000, (i) => ['HSET', `d:${i}`, 'n', i]);
+    housekeep(stack);
+    const changes = Array.from({ length: 500 }, (_, i) => ['HSET', `d:${19_999 - i}`, 'n', -1]);
+    const [reply] = await searchAmid(stack, ['*', 'SORTBY', 'n', 'DESC', 'LIMIT', 0, 4000], () => changes.splice(0));
+    const numbers = resultsOf(reply).documents.map(({ n }) => Number(n));
+    const unchanged = numbers.filter((n) => n < 19_500);
+    expect([numbers.length, unchanged]).toEqual([4000, unchanged.map((_, i) => 19_499 - i)]);
+  });
+
   it.each([
     [['SWAPDB', 0, 1], '*3\r\n:1\r\n$5\r\nother\r\n*2\r\n$3\r\ntag\r\n$1\r\na\r\n'],
     [['FT.DROPINDEX', 'i'], '-i: no such index\r\n'],
@@ -127,7 +139,8 @@ describe('a long document', () => {
     };
     await createIndex(stack, 'SCHEMA text TEXT');
     await stack.ask('HSET', 'd', 'text', names('w', 30_000).join(' '));
-    expect((await search(stack, 'w29999', 'NOCONTENT')).keys).toEqual(['d']);
+    // Only scores would need its postings.
+    expect((await search(stack, 'w29999', 'NOCONTENT', 'SCORER', 'DOCSCORE')).keys).toEqual(['d']);
     expect(steps()).toBeGreaterThan(100);
     expect(await countOf(stack, '"w29998 w29999"')).toBe(1);
     await stack.line('DEL d');

@@ -62,6 +62,18 @@ describe('the memory of an index', () => {
     expect(await keyCount(stack)).toBeGreaterThan((0.6 * limit) / 1100);
   });
 
+  it('is not what a large LIMIT takes its memory from, nor are the keys', async () => {
+    const stack = new Stack({ maxmemory: '6mb', maxmemoryPolicy: 'allkeys-lru' });
+    await createIndex(stack, 'SCHEMA n NUMERIC');
+    await sendMany(stack, 40_000, (i) => ['HSET', `document:${i}`, 'n', i]);
+    housekeep(stack);
+    const [keys, bytes] = [await keyCount(stack), usedBytes(stack)];
+    expect(keys).toBeLessThan(40_000);
+    expect((await search(stack, '*', 'LIMIT', 0, 100_000)).keys).toHaveLength(keys);
+    housekeep(stack);
+    expect([await keyCount(stack), usedBytes(stack)]).toEqual([keys, bytes]);
+  });
+
   it('makes writes fail without eviction, and searches still find every stored key', async () => {
     const stack = new Stack({ maxmemory: '6mb', maxmemoryPolicy: 'noeviction' });
     await createIndex(stack, SCHEMA);

@@ -101,3 +101,32 @@ describe.each(['COSINE', 'L2', 'IP'])('%s', (metric) => {
     }
   });
 });
+
+describe('the recall of a large HNSW field', () => {
+  const QUERIES = 20;
+  const sparse = (random: Random): Float32Array => {
+    const vector = new Float32Array(384);
+    for (let i = 0; i < 12; i++) vector[random.below(1 + random.below(384))] = 1 + random.below(4);
+    return vector;
+  };
+
+  it.each<[string, (random: Random) => Float32Array, number, number]>([
+    ['unequal variances', (random) => randomVector(random, 256).map((x, i) => x / (1 + i) ** 0.8), 0.98, 1],
+    ['few axes that are not zero', sparse, 0.93, 1],
+    ['noise', (random) => randomVector(random, 256), 0.6, 0.95],
+  ])('is what FT.INFO estimates, with %s', async (_, draw, least, most) => {
+    const random = new Random(3);
+    const vectors = Array.from({ length: 10_200 }, () => draw(random));
+    const stack = await load('HNSW', 'COSINE', vectors);
+    let hits = 0;
+    for (const query of Array.from({ length: QUERIES }, () => draw(random))) {
+      const found = await keysFor(stack, '*=>[KNN 10 @v $v]', query);
+      hits += ranking('COSINE', vectors, query).filter(([, key], i) => i < 10 && found.includes(key)).length;
+    }
+    const recall = hits / QUERIES / 10;
+    const estimate = /estimated_recall\r\n\*2\r\n\$1\r\nv\r\n\$\d\r\n(.+)\r\n$/.exec(await stack.line('FT.INFO i'));
+    expect(recall).toBeGreaterThanOrEqual(least);
+    expect(recall).toBeLessThanOrEqual(most);
+    expect(Math.abs(Number(estimate?.[1]) - recall)).toBeLessThan(0.08);
+  });
+});
