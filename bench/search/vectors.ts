@@ -12,8 +12,8 @@ const CLUSTERED = { inner: 0.8, noise: 0.4 };
 const NOISE = { inner: 0, noise: 1 };
 /** In the shape `unequal`, the standard deviation of axis n is n to the power of minus this. */
 const DECAY = 0.8;
-/** The shape `sparse` has this many words in a text, and this many topics. */
-const WORDS = 40;
+/** The shape `sparse` has texts of these lengths, on this many topics. */
+const [WORDS_MIN, WORDS_MAX] = [5, 300];
 const TOPICS = 100;
 
 function addScaled(sum: Float32Array, part: Float32Array, factor: number): void {
@@ -55,7 +55,7 @@ function generator(shape: string, dimensions: number): () => Float32Array {
   const sparse = (): Float32Array => {
     const vector = new Float32Array(dimensions);
     const topic = Math.floor((random.below(TOPICS) * dimensions) / TOPICS);
-    for (let i = 0; i < WORDS; i++) {
+    for (let i = random.between(WORDS_MIN, WORDS_MAX); i > 0; i--) {
       const axis = (Math.floor(dimensions ** uniform()) + (i % 2) * topic) % dimensions;
       vector[axis] = Math.hypot(vector[axis] as number, 1);
     }

@@ -106,7 +106,7 @@ describe('the recall of a large HNSW field', () => {
   const QUERIES = 20;
   const sparse = (random: Random): Float32Array => {
     const vector = new Float32Array(384);
-    for (let i = 0; i < 12; i++) vector[random.below(1 + random.below(384))] = 1 + random.below(4);
+    for (let i = random.between(3, 100); i > 0; i--) vector[Math.floor(384 ** (random.word() / 2 ** 32)) - 1]++;
     return vector;
   };
 
