@@ -208,7 +208,7 @@ function searchSection({ search }: Stored): string {
     '## Search',
     introduced(
       `The 10 nearest vectors, against Redis's exact scan, \`VSIM ... TRUTH\`. The vectors are [synthetic](methods.md#search).
-Clustered ones vary along few directions, and unequal ones along few axes. Noise is the worst case for a field declared HNSW.`,
+Clustered ones vary along few directions, and unequal ones along few axes. Noise is the worst case for HNSW.`,
       tableOf(['', 'time', 'CPU time', 'recall'], scans),
     ),
     introduced(
