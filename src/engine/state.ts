@@ -78,6 +78,9 @@ export class State {
   bytesBeforeLoan: u32;
   /** The working memory of paused JSON commands, and the one that may have much (type/json/steps/coroutine.ts). */
   exemptBytes: u32;
+  /** search/loan.ts: the pages that are lent to searches, and how many of those have borrowed. */
+  searchPages: u32;
+  borrowingSearches: u32;
   largeBorrower: usize;
   /** memory/resident.ts */
   pagesTouchedOutsideLoans: u32;

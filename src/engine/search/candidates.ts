@@ -3,7 +3,7 @@
  * rarest clause. Wildcards and fuzzy words read their whole range of postings, so they need no list of expansions.
  */
 import { copyBytes } from "../base/bytes";
-import { EMPTY_SPAN, equalSpans, Span, span, spanData, spanLength } from "../base/span";
+import { EMPTY_SPAN, equalSpans, span, spanData, spanLength } from "../base/span";
 import { QUERY_AND, QUERY_NONE, QUERY_OR, QUERY_PHRASE, QUERY_PREFIX } from "../layout/search";
 import { allocateWork, free } from "../memory/heap";
 import { stepPlace } from "../tree/cursor";

@@ -84,9 +84,9 @@ export class Search {
   /** counts.ts: the counters will be right once it has caught up; and the totals have been taken from them. */
   isSettled: bool;
   isCounted: bool;
-  /** The memory that it holds beyond the shard's limit. */
-  exemptPages: u32;
+  /** loan.ts: the memory that it holds beyond the limit. */
   exemptBytes: u32;
+  isBorrowing: bool;
 
   /** candidates.ts: later rows are newer than the search. Unless all are candidates, a bitmap has those that are. */
   rowLimit: u32;

@@ -7,12 +7,9 @@ import { argSpan, firstArg, setNow } from "../command/context";
 import { decidedNow } from "../expiry/undecided";
 import { INDEX_INCOMPLETE, INDEX_NOT_HERE, SEARCH_TIMED_OUT } from "../generated/texts";
 import { startSteps, SteppedJob } from "../job/job";
-import { PAGE } from "../layout/memory";
 import { PLAN_COUNTS_WORDS, PLAN_ESTIMATES_RECALL, PLAN_WAITS } from "../layout/search";
 import { allocateWork, free } from "../memory/heap";
-import { raiseLimits } from "../snapshot/allowance";
 import { state } from "../state";
-import { exempt, mostLent } from "../type/json/loan";
 import { failReply } from "../wire/reply";
 import { text } from "../wire/resp";
 import { addCandidate, beginCandidates, chooseSources, freeCandidates, gatherCandidates } from "./candidates";
@@ -20,6 +17,7 @@ import { addCounters, beginSettling, settle } from "./counts";
 import { effort, STEP_EFFORT } from "./effort";
 import { advance, NO_ROOM, UP_TO_DATE } from "./indexer";
 import { chooseLeading, mayHaveMissed } from "./leading";
+import { beginBorrowing, endBorrowing, repay } from "./loan";
 import { prepareClause } from "./match";
 import {
   CATCHING_UP, COUNTING_WORDS, ESTIMATING_RECALL, GATHERING, hasPlanFlag, indexOf, Plan, precedes, probeAt, probeCount,
@@ -50,7 +48,7 @@ function step(job: SearchJob): bool {
   const until = effort + STEP_EFFORT;
   const request = mainRecord<Plan>(spanData(argSpan(firstArg)), spanLength(argSpan(firstArg)));
   let search = job.search;
-  if (search != null && search.phase == REPLYING) return continueReply(search, until);
+  if (search != null && search.phase == REPLYING) return replySome(search, until);
   if ((request.flags & PLAN_WAITS) != 0 && (search == null || search.phase == CATCHING_UP)) job.since = state().nowMs;
   setNow(decidedNow());
   if (request.timeoutMs != 0 && <f64>(state().nowMs - job.since) > request.timeoutMs) return refuse(SEARCH_TIMED_OUT);
@@ -63,9 +61,16 @@ function step(job: SearchJob): bool {
     if (index.isWalking || index.unmarked != 0) return outcome == NO_ROOM && refuse(INDEX_INCOMPLETE);
     search = job.search = newSearch(index);
   }
-  if (search != null && runPhases(job, search, until)) return search.phase == REPLYING && continueReply(search, until);
+  if (search != null && runPhases(job, search, until)) return search.phase == REPLYING && replySome(search, until);
   failReply();
   return true;
+}
+
+function replySome(search: Search, until: u64): bool {
+  beginBorrowing();
+  const isDone = continueReply(search, until);
+  endBorrowing(search);
+  return isDone;
 }
 
 /** The acceptor counts the error, once for all shards. */
@@ -86,7 +91,9 @@ function runPhases(job: SearchJob, search: Search, until: u64): bool {
     search.phase = SCANNING;
   }
   if (search.phase == SCANNING) {
-    if (!scanOnLoan(search, until)) return false;
+    beginBorrowing();
+    const hasMemory = scanRows(search, until);
+    if (!endBorrowing(search) || !hasMemory) return false;
     if (!hasScanned(search)) return true;
     if (mayHaveMissed(search)) {
       job.attempt++;
@@ -143,25 +150,6 @@ function choosePhase(search: Search, attempt: u32): u32 {
   return GATHERING;
 }
 
-/** The documents that it keeps are lent memory, so that a large LIMIT evicts no key. */
-function scanOnLoan(search: Search, until: u64): bool {
-  const s = state();
-  const pages = s.usedPages;
-  const bytes = s.usedBytes;
-  const lendable = mostLent() - min(<u32>(s.exemptBytes / PAGE), mostLent());
-  // With a log, the limit is the shard's capacity already.
-  const raised = s.replicated != 0 ? 0 : lendable;
-  raiseLimits(raised);
-  const hasMemory = scanRows(search, until);
-  raiseLimits(-raised);
-  const morePages = max(min(<i32>(s.usedPages - pages), <i32>raised), -<i32>search.exemptPages);
-  const moreBytes = max(min(<i32>(s.usedBytes - bytes), <i32>(lendable * PAGE)), -<i32>search.exemptBytes);
-  exempt(morePages, moreBytes);
-  search.exemptPages += morePages;
-  search.exemptBytes += moreBytes;
-  return hasMemory;
-}
-
 /** Null if out of memory. */
 function newSearch(index: Index): Search | null {
   const at = allocateWork(<u32>offsetof<Search>() + POSTING_MAX);
@@ -214,9 +202,11 @@ function endSearch(job: SearchJob): void {
   job.search = null;
   leaveIndex(search);
   freeCandidates(search);
+  beginBorrowing();
   freeResults(search);
+  endBorrowing(search);
+  repay(search);
   endSample(search);
-  exempt(-search.exemptPages, -search.exemptBytes);
   for (let i: u32 = 0; i < probeCount(search); i++) {
     if (probeAt(search, i).target != 0) free(probeAt(search, i).target);
   }

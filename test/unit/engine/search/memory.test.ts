@@ -1,7 +1,8 @@
 /** The memory of an index: it is counted, evicted with its keys, and freed. */
 import { describe, expect, it } from 'vitest';
+import { FakeClock } from '../../../support/fake-clock.js';
 import { Random } from '../../../support/random.js';
-import type { Arg } from '../../../support/resp.js';
+import { type Arg, request } from '../../../support/resp.js';
 import { Stack, type StackOptions } from '../../../support/stack.js';
 import { housekeep } from '../../../support/values.js';
 import { countOf, createIndex, floatBytes, indexBytes, randomVector, search, sendMany, usedBytes } from './support.js';
@@ -72,6 +73,26 @@ describe('the memory of an index', () => {
     expect((await search(stack, '*', 'LIMIT', 0, 100_000)).keys).toHaveLength(keys);
     housekeep(stack);
     expect([await keyCount(stack), usedBytes(stack)]).toEqual([keys, bytes]);
+  });
+
+  it.each([
+    [5, ['found']],
+    [24, ['-OOM', 'found']],
+  ])('stays, as do the keys, when %i large searches run together', async (count, outcomes) => {
+    const stack = new Stack({ maxmemory: '8mb', maxmemoryPolicy: 'allkeys-lru', clock: new FakeClock(undefined, 0.1) });
+    const fields = Array.from({ length: 6 }, (_, i) => [i, 'x'.repeat(50)]).flat();
+    await createIndex(stack, 'SCHEMA n NUMERIC');
+    await sendMany(stack, 16_000, (i) => ['HSET', `d:${i}`, 'n', i, ...fields]);
+    housekeep(stack);
+    const keys = await keyCount(stack);
+    const readers = Array.from({ length: count }, () => stack.connect());
+    for (const [i, reader] of readers.entries())
+      reader.send(request('FT.SEARCH', 'i', '*', 'RETURN', 1, 'n', 'LIMIT', 0, keys - 100 * i));
+    await stack.settle();
+    const kinds = readers.map((reader) => reader.takeBytes().toString('latin1', 0, 4).replace(/^\*.*/, 'found'));
+    housekeep(stack);
+    expect([...new Set(kinds)].sort()).toEqual(outcomes);
+    expect(await keyCount(stack)).toBeGreaterThan(0.95 * keys);
   });
 
   it('makes writes fail without eviction, and searches still find every stored key', async () => {
