@@ -28,7 +28,7 @@ const GROUPS = new Map([
 ]);
 
 /** Redis has none of these. COMMAND DOCS gives them a version of Redis all the same, because clients expect one. */
-const OWN = /^(cache\..*|delmatch|bigkeys|hotkeys(\|count)?|ft\._definitions|(raft|group)(\|.*)?)$/;
+const OWN = /^(cache\..*|delmatch|memory\|curve|bigkeys|hotkeys(\|count)?|ft\._definitions|(raft|group)(\|.*)?)$/;
 
 function row(command) {
   const { spec } = command;

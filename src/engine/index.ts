@@ -4,6 +4,7 @@
  */
 import { visibleShare } from "./bins/table";
 import { initEncodings } from "./command/encodings";
+import { initSample } from "./curve/sample";
 import { forgetNames } from "./dict/hashed-names";
 import { initWheels } from "./expiry/wheel";
 import { forgetSuspended } from "./job/suspended";
@@ -148,6 +149,7 @@ export function initShard(
   clearPageTable();
   initMemory(limitPages, reservePages, key0, key1);
   initDatabases(databases);
+  initSample(shards);
   initEncodings();
   initWheels(<i64>nowMs);
   // A failure may have interrupted a cross-shard command, or a pipeline.

@@ -6,6 +6,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import type { User } from '../acceptor/acl/user.js';
+import { curveReport } from '../coordinator/handlers/diagnostics/miss-curve.js';
 import { isLoopback } from '../rings/messages/client-address.js';
 import type { Api } from './api/app.js';
 import type { BulkHandler } from './api/bulk.js';
@@ -61,12 +62,14 @@ const API_METHODS: Readonly<Record<string, string>> = {
 const STATS_PATH = '/dashboard/figures';
 const HISTORY_PATH = '/dashboard/history';
 const TOP_KEYS_PATH = '/dashboard/keys';
+const CURVE_PATH = '/dashboard/curve';
 const COMMANDS_PATH = '/dashboard/commands';
 /** Commands that the user must be allowed to run to see each page. */
 const PAGE_NEEDS: Readonly<Record<string, readonly string[]>> = {
   '/metrics': ['info'],
   [STATS_PATH]: ['info', 'slowlog|get'],
   [HISTORY_PATH]: ['info', 'slowlog|get'],
+  [CURVE_PATH]: ['memory|curve'],
   [TOP_KEYS_PATH]: ['hotkeys', 'bigkeys'],
 };
 /** Served by api/bulk.ts. */
@@ -105,6 +108,7 @@ export class Router {
       [STATS_PATH, async (res) => sendUncached(res, await server.slices.run(dashboardStats(server)))],
       [HISTORY_PATH, (res, query) => this.#sendHistory(res, query)],
       [TOP_KEYS_PATH, async (res) => sendUncached(res, await topKeys(server))],
+      [CURVE_PATH, async (res) => sendUncached(res, await curveReport(server))],
       ['/chat', (res) => this.#sendChat(res)],
       ['/docs', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/pages.js')).DOCS_PAGE)],
     ]);

@@ -119,6 +119,7 @@ export class Maintenance {
     const { server, clock, snapshots, spareMemory, tooSmall } = this.#parts;
     if (!server.gate.isLoading) clock.reportSkew(server.log);
     server.sampler.tick(server.elapsed());
+    server.missCurve.tick(server.elapsed(), server.config.current.maxmemory);
     void this.#reviewClients();
     server.acceptor.pool.trim();
     server.acceptor.intake.review();

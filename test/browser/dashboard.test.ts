@@ -49,6 +49,28 @@ describeBrowser('dashboard', () => {
   const showsSoon = (page: Page, selector: string) => expect.poll(() => shown(page, selector));
   const choose = (page: Page, key: string) => page.locator('#keys button', { hasText: key }).click();
 
+  it('says whether more memory would help, once it knows', async () => {
+    const { server, url } = await start({
+      maxmemory: '16mb',
+      maxmemoryPolicy: 'allkeys-lru',
+      maxmemoryCompression: false,
+    });
+    const { page } = await visit(url);
+    await showsSoon(page, '#curve-advice').toMatch(/^Too few look-ups/);
+    const client = server.client();
+    for (let i = 0; i < 6000; i++) await client.set(`page:${i}`, 'x'.repeat(4000));
+    for (let i = 0; i < 6000; i++) await client.get(`page:${i}`);
+    await page.reload();
+    await showsSoon(page, '#curve-advice').toMatch(/^With twice the memory, 0 % of look-ups would miss/);
+    expect(await shown(page, '#curve .today')).toContain('16 MiB, today');
+    const heights = await page
+      .locator('#curve .column')
+      .evaluateAll((all) => all.map(({ clientHeight }) => clientHeight));
+    expect([heights.length, heights[0], heights[4], heights]).toEqual([5, 121, 1, heights.toSorted((a, b) => b - a)]);
+    await page.locator('#fullness').scrollIntoViewIfNeeded();
+    await takePicture(page, 'dashboard-curve');
+  });
+
   it('updates its tiles and charts under load', async () => {
     const { server, url } = await start();
     const { page } = await visit(url, { viewport: { width: 1400, height: 900 } });

@@ -100,7 +100,7 @@ export class Counters {
   /** Commands and network bytes since startup. Not affected by `reset`. */
   flow(): { readonly commands: number; readonly bytesIn: number; readonly bytesOut: number } {
     const { in: bytesIn, out: bytesOut } = this.#traffic();
-    const commands = this.#sum(STAT_COMMANDS) + Number(this.#splitCommands[0]) + this.#stats.ownCalls;
+    const commands = this.sum(STAT_COMMANDS) + Number(this.#splitCommands[0]) + this.#stats.ownCalls;
     return { commands, bytesIn, bytesOut };
   }
 
@@ -124,18 +124,19 @@ export class Counters {
 
   /** Data changes since startup. Saving does not reset the count. */
   get changes(): number {
-    return this.#sum(STAT_DIRTY);
+    return this.sum(STAT_DIRTY);
   }
 
   #now(): Totals {
-    const shards = Object.entries(SHARD_COUNTERS).map(([name, offset]) => [name, this.#sum(offset)]);
+    const shards = Object.entries(SHARD_COUNTERS).map(([name, offset]) => [name, this.sum(offset)]);
     const { accepted, rejected, inputLimitClosed, outputLimitClosed } = this.#clients;
     const flow = this.flow();
     const { reads } = this.#traffic();
     return { ...Object.fromEntries(shards), ...flow, accepted, rejected, inputLimitClosed, outputLimitClosed, reads };
   }
 
-  #sum(offset: number): number {
+  /** A counter STAT_... of all shards, since startup. */
+  sum(offset: number): number {
     let sum = 0;
     for (const { engine } of this.#ports) sum += Number(new BigUint64Array(engine.memory.buffer, STATS + offset, 1)[0]);
     return sum;

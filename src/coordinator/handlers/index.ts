@@ -29,6 +29,7 @@ import { DEBUG_HANDLERS } from './debug/index.js';
 import { KEY_PROFILE_HANDLERS } from './diagnostics/key-profile.js';
 import { LATENCY_HANDLERS } from './diagnostics/latency.js';
 import { MEMORY_HANDLERS } from './diagnostics/memory.js';
+import { MISS_CURVE_HANDLERS } from './diagnostics/miss-curve.js';
 import { SLOWLOG_HANDLERS } from './diagnostics/slowlog.js';
 import { TOP_KEYS_HANDLERS } from './diagnostics/top-keys.js';
 import type { InfoParts } from './info/index.js';
@@ -84,6 +85,7 @@ export const HANDLERS: Handlers<InfoParts> = withTransactions<InfoParts>({
   ...SCRIPT_DEBUG_HANDLERS,
   ...LOLWUT_HANDLERS,
   ...MEMORY_HANDLERS,
+  ...MISS_CURVE_HANDLERS,
   ...PUBSUB_HANDLERS,
   ...PUBSUB_CENSUS_HANDLERS,
   ...SERVER_HANDLERS,

@@ -41,7 +41,11 @@ function countsNothing(context: Context): boolean {
 }
 
 /** Like a node that does not answer, such a group is left out. */
-function askGroups({ groups, everywhere }: Parts, topic: CensusTopic, question: Uint8Array): Promise<Uint8Array[]>[] {
+export function askGroups(
+  { groups, everywhere }: ClusterParts,
+  topic: CensusTopic,
+  question: Uint8Array,
+): Promise<Uint8Array[]>[] {
   const ask = (id: string) => groups.links.callGroup(id, ['GROUP', 'CENSUS', topic, question], LINK_OPTIONS);
   return liveGroups(everywhere.map)
     .filter(({ id }) => id !== groups.state?.id)

@@ -26,7 +26,7 @@ const EXPIRY_SAMPLES: u32 = 5;
 
 export function evict(victim: usize): void {
   noteItem(NOTE_EVICTED, victim);
-  removeByAddress(victim);
+  removeByAddress(victim, true);
   sweepEvicted();
   count(STAT_EVICTED);
 }

@@ -125,7 +125,7 @@ export function evictCommand(): void {
     const item = find(root, argData(key), argLength(key), keyHash);
     if (item != 0 && (!onlyVolatile || (flagsOf(item) & VOLATILE) != 0)) {
       noteItem(NOTE_EVICTED, item);
-      removeItem(root, lastSlot(), keyHash, item);
+      removeItem(root, lastSlot(), keyHash, item, true);
       sweepEvicted();
       count(STAT_EVICTED);
       countChange();

@@ -1,5 +1,6 @@
 /** Flushes a database in constant time, and frees its keys later, in steps (see databases.ts). */
 import { journalDatabases, journalFlush } from "../unit/journal";
+import { forgetDatabase } from "../curve/simulation";
 import { slotAt, usedSlots } from "../index/bucket";
 import { bucketAt, emptySegment, itemCount, SEGMENT_BUCKETS } from "../index/segment";
 import { dropTable, entryOfPrefix, localDepth, nextPrefix, Root, segmentOf } from "../index/table";
@@ -19,6 +20,7 @@ export function flush(logical: u32): u32 {
   const keys = root.keys;
   journalDatabases();
   root.flushes++;
+  forgetDatabase(old);
   if (keys == 0) return 0;
   let fresh = freeDatabase();
   while (fresh == DATABASE_COUNT) {

@@ -1,6 +1,8 @@
 /** Finding, adding and removing keys: the layer between the commands and index, heap, wheel and eviction queues. */
 import { clock, command, database, isFrozen, noTouch, now } from "../command/context";
 import { isWriteCommand } from "../command/logged";
+import { sampleAbsence, sampleLookup, sampleRemoval } from "../curve/follow";
+import { isSampled } from "../curve/sample";
 import { countsOnlyChanges, notePersisted, noteVolatile } from "../eviction/queues";
 import { announceEarly, announceRemoval } from "../expiry/announce";
 import { stayBeforeExpiry } from "../expiry/undecided";
@@ -46,7 +48,10 @@ export function setLastSlot(at: usize): void {
  */
 export function find(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize {
   slot = findSlot(root, key, keyBytes, keyHash);
-  if (slot == 0) return 0;
+  if (slot == 0) {
+    if (isSampled(keyHash)) sampleAbsence(root, keyHash);
+    return 0;
+  }
   const item: usize = load<u32>(slot);
   if (isAlwaysPresent(item)) return item;
   if (isFrozen) stayBeforeExpiry(item);
@@ -104,6 +109,7 @@ export function findEvenIfExpired(root: Root, key: usize, keyBytes: u32, keyHash
 export function findToInspect(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize {
   const item = find(root, key, keyBytes, keyHash);
   count(item == 0 ? STAT_MISSES : STAT_HITS);
+  if (isSampled(keyHash)) sampleLookup(root, keyHash, item);
   return item;
 }
 
@@ -132,17 +138,18 @@ export function touch(item: usize): void {
 }
 
 /** Removes a key from the index and frees its item. */
-export function removeItem(root: Root, at: usize, keyHash: u64, item: usize): void {
+export function removeItem(root: Root, at: usize, keyHash: u64, item: usize, isEviction: bool = false): void {
   if (hasWaitedKeys()) signalRemoval(item, keyHash);
+  if (isSampled(keyHash)) sampleRemoval(item, keyHash, isEviction);
   remove(root, at, keyHash);
   disposeItem(root, item);
 }
 
 /** Removes an item whose slot and hash are not known. */
-export function removeByAddress(item: usize): void {
+export function removeByAddress(item: usize, isEviction: bool = false): void {
   const root = databaseRoot(item);
   const keyHash = hashOf(keyOf(item), keyLength(item));
-  removeItem(root, slotOf(root, item, keyHash), keyHash, item);
+  removeItem(root, slotOf(root, item, keyHash), keyHash, item, isEviction);
   noteRemoved(root);
 }
 

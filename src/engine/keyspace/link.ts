@@ -3,6 +3,8 @@ import { journalNewKey } from "../unit/journal";
 import { isJournaling } from "../unit/records";
 import { followChange } from "../bins/follow";
 import { clock } from "../command/context";
+import { sampleWrite } from "../curve/follow";
+import { isSampled } from "../curve/sample";
 import { noteNewItem, noteReplacement } from "../eviction/queues";
 import { insert, Root } from "../index/table";
 import { NOTE_NEW } from "../layout/note";
@@ -50,6 +52,7 @@ export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry
     if (wanted(NOTE_NEW)) noteBytes(NOTE_NEW, databaseOf(fresh), keyOf(fresh), keyLength(fresh));
   }
   noteForIndexes(fresh);
+  if (isSampled(hash)) sampleWrite(fresh, hash);
   return true;
 }
 

@@ -20,6 +20,7 @@
  *            NOTE_TEXT  a note that is being put together (field-notes.ts, hot/measure.ts)
  *            JSON_WORK  the buffers of a JSON command, while they are small (type/json/work.ts)
  *            SIZES      upper bounds on the large values, by the hashes of their keys (memory/largest.ts)
+ *            SAMPLE     the keys for the curve of misses (curve/sample.ts)
  *            REQUESTS   ring acceptor -> shard
  *            REPLIES    ring shard -> acceptor
  *            COMMITS    ring consensus -> shard
@@ -47,7 +48,7 @@ export const STATE_SIZE: u32 = 92 * KIB;
 /** u64 `usedBytes` of the state, for threads that have no engine over this memory. */
 export const USED_BYTES: u32 = STATE + 24;
 export const STATS: u32 = STATE + STATE_SIZE;
-export const STATS_SIZE: u32 = 176 * KIB;
+export const STATS_SIZE: u32 = 180 * KIB;
 
 export const COMMANDS: u32 = STATS + STATS_SIZE;
 export const COMMANDS_SIZE: u32 = 100 * KIB;
@@ -126,7 +127,10 @@ export const JSON_WORK_SIZE: u32 = 100 * KIB;
 export const SIZES: u32 = JSON_WORK + JSON_WORK_SIZE;
 export const SIZES_SIZE: u32 = 16 * KIB;
 
-export const REQUESTS: u32 = SIZES + SIZES_SIZE;
+export const SAMPLE: u32 = SIZES + SIZES_SIZE;
+export const SAMPLE_SIZE: u32 = 1164 * KIB;
+
+export const REQUESTS: u32 = SAMPLE + SAMPLE_SIZE;
 export const REQUESTS_SIZE: u32 = 2 * MIB;
 
 export const REPLIES: u32 = REQUESTS + REQUESTS_SIZE;

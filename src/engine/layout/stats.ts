@@ -60,3 +60,6 @@ export const STAT_CALLS_ENTRY: u32 = 24;
 export const STAT_SAMPLES: u32 = 32768;
 export const STAT_SAMPLE_ENTRY: u32 = 144;
 export const STAT_SAMPLE_BUCKETS: u32 = 32;
+
+/** The counters of layout/curve.ts. */
+export const STAT_CURVE: u32 = 180224;

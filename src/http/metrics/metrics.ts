@@ -3,6 +3,7 @@
 import type { Environment } from '../../acceptor/environment.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { estimateMisses } from '../../acceptor/stats/miss-curve.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { shardStats } from '../../acceptor/stats/shard-stats.js';
 import { FAILURE_REASONS } from '../../acceptor/tls/failures.js';
@@ -66,7 +67,16 @@ export function* metricsText(server: InfoParts, listeners: Listeners, times: Com
   }
   yield;
   yield* addCommands(text, server, times);
-  for (const add of [addKeyspace, addDatabaseMemory, addRingshard, addTls, addRaft, addPaxos, addGroups]) {
+  for (const add of [
+    addKeyspace,
+    addDatabaseMemory,
+    addMissCurve,
+    addRingshard,
+    addTls,
+    addRaft,
+    addPaxos,
+    addGroups,
+  ]) {
     add(text, server);
     yield;
   }
@@ -171,6 +181,16 @@ function addDatabaseMemory(text: MetricsText, server: InfoParts): void {
     const labels = { db: `db${database}`, policy };
     text.add('gauge', 'ringshard_db_memory_max_bytes', 'Own memory limit by database, or 0', limit, labels);
   }
+}
+
+/** Of this node alone, so that the sum over all nodes is the cluster's. */
+function addMissCurve(text: MetricsText, { missCurve }: StatsParts): void {
+  const { lookups, causes, points } = estimateMisses([missCurve.counts]);
+  text.add('gauge', 'ringshard_curve_lookups', 'Look-ups in the last hour', lookups);
+  for (const [cause, misses] of Object.entries(causes))
+    text.add('gauge', 'ringshard_curve_misses_by_cause', 'Their misses by cause, estimated', misses, { cause });
+  for (const { memory, misses } of points)
+    text.add('gauge', 'ringshard_curve_misses', 'Their misses by multiple of maxmemory, estimated', misses, { memory });
 }
 
 function addListeners(text: MetricsText, { counters }: StatsParts, listeners: Listeners): void {

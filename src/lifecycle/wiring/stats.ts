@@ -10,6 +10,7 @@ import type { Traffic } from '../../acceptor/stats/counters.js';
 import { Counters } from '../../acceptor/stats/counters.js';
 import { LatencyMonitor } from '../../acceptor/stats/latency-monitor.js';
 import { Measures } from '../../acceptor/stats/measures.js';
+import { MissCurve } from '../../acceptor/stats/miss-curve.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { Sampler } from '../../acceptor/stats/sampler.js';
 import { watchThresholds } from '../../acceptor/stats/slow-commands.js';
@@ -29,6 +30,7 @@ export function makeStatsParts(
     stats,
     counters,
     sampler: new Sampler(counters),
+    missCurve: new MissCurve(counters),
     slowLog: new SlowLog(() => config.current.slowlogMaxLen),
     measures: new Measures(parts, (id) => clients.find(acceptor.connections[id]), updateShards),
     latency: new LatencyMonitor(() => config.current.latencyMonitorThreshold),

@@ -1,6 +1,6 @@
 /**
  * The subscriptions on the other nodes of a cluster, for PUBSUB. Questions and answers are lists of names, each after its
- * length as a u32. Counts are names too, in decimal.
+ * length as a u32. Counts are names too, in decimal. The topic `misses`, for MEMORY CURVE, has numbers between spaces.
  */
 
 import { matchesGlob } from '../../../base/glob.js';
@@ -9,10 +9,13 @@ import type { PubSubParts } from '../../pubsub/parts.js';
 import type { TopicKind } from '../../pubsub/registry.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
+import type { StatsParts } from '../../stats/parts.js';
 import type { Answerer, PeerQuestions } from './peer-questions.js';
 
 /** `counts` has a count for each name of the question. `names` has the topics that match its pattern, if it has one. */
-export type CensusTopic = `${TopicKind}-${'counts' | 'names'}`;
+export type CensusTopic = `${TopicKind}-${'counts' | 'names'}` | 'misses';
+
+type Parts = PubSubParts & SchedulingParts & StatsParts;
 
 const KINDS: readonly TopicKind[] = ['channel', 'pattern', 'shard'];
 const FIRST_BYTES = 256;
@@ -46,8 +49,9 @@ export function* mapped<From, To>(items: Iterable<From>, map: (item: From) => To
 }
 
 /** The functions that answer other nodes' questions, by topic. */
-export function censusAnswerers({ pubsub, slices }: PubSubParts & SchedulingParts): Map<string, Answerer> {
+export function censusAnswerers({ pubsub, slices, missCurve }: Parts): Map<string, Answerer> {
   const answerers = new Map<string, Answerer>();
+  answerers.set('misses' satisfies CensusTopic, () => Buffer.from(missCurve.counts.join(' ')));
   for (const kind of KINDS) {
     answerers.set(`${kind}-counts` satisfies CensusTopic, (question) =>
       slices.run(packNames(mapped(eachName(question), (name) => String(pubsub.subscribersOf(kind, name))))),
@@ -61,6 +65,6 @@ export function censusAnswerers({ pubsub, slices }: PubSubParts & SchedulingPart
   return answerers;
 }
 
-export function answerCensus(peers: PeerQuestions, parts: PubSubParts & SchedulingParts): void {
+export function answerCensus(peers: PeerQuestions, parts: Parts): void {
   for (const [topic, answerer] of censusAnswerers(parts)) peers.answer(topic, answerer);
 }

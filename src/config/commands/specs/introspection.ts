@@ -78,6 +78,10 @@ const REPORT = ['nondeterministic_output', 'request_policy:all_shards', 'respons
 // biome-ignore format: a table
 const MEMORY = container('memory', 'server', '4.0.0', 'memory', [
   {
+    name: 'curve', arity: 2, since: '7.2.0', summary: 'Estimates the misses with more or less memory. Not in Redis.',
+    complexity: 'O(N), N being the number of nodes', tips: ['nondeterministic_output'],
+  },
+  {
     name: 'doctor', arity: 2, since: '4.0.0', summary: 'Reports memory problems.', complexity: O1,
     tips: REPORT,
   },

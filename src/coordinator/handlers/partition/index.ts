@@ -10,6 +10,7 @@ import {
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { PubSubParts } from '../../../acceptor/pubsub/parts.js';
+import type { StatsParts } from '../../../acceptor/stats/parts.js';
 import { Failure, OK, Verbatim } from '../../../rings/messages/value.js';
 import type { LeaderlessParts } from '../../leaderless/leaderless.js';
 import { parseJoinRequest } from '../../partition/membership/join-protocol.js';
@@ -66,7 +67,7 @@ const MEMBER_HANDLERS: Handlers<ClusterParts & Environment> = {
   'group|origin': origin,
 };
 
-type Parts = Environment & ShardParts & ClientParts & PubSubParts & LeaderlessParts;
+type Parts = StatsParts & Environment & ShardParts & ClientParts & PubSubParts & LeaderlessParts;
 
 function reporting(handlers: Handlers<Parts>): Handlers<Parts> {
   return wrapHandlers(handlers, (handler) => (context) => waiting(context, answerOrFailure(handler, context)));

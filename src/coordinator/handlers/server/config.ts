@@ -60,6 +60,7 @@ function resetstat({ server }: CommandContext<Parts>): Answer {
   server.stats.reset();
   server.counters.reset();
   server.sampler.reset();
+  server.missCurve.reset();
   server.access.log.totals.clear();
   server.scripts.cache.evictions = 0;
   return OK;

@@ -2,6 +2,7 @@
 import { firstBinOf, hasBinWith, ownsBin } from "../../bins/table";
 import { argc, argSpan, command, database, firstArg, logicalDatabase, nextArg } from "../../command/context";
 import { error } from "../../command/errors";
+import { sampleInvalidation } from "../../curve/tags";
 import { CACHE_STALE } from "../../generated/commands";
 import { INVALIDATE_ACROSS_GROUPS, INVALIDATE_WHILE_SEALED } from "../../generated/texts";
 import { countChange } from "../../keyspace/keys";
@@ -17,6 +18,7 @@ export function cacheInvalidate(): void {
   if (!checkTags(firstArg, argc, INVALIDATED_MAX) || (state().isPartitioned && !checkBins())) return;
   let allowance = noteAllowance();
   for (let i: u32 = 0, arg = firstArg; i < argc; i++, arg = nextArg(arg)) {
+    if (command != CACHE_STALE) sampleInvalidation(database, argSpan(arg));
     const tag = findTag(database, argSpan(arg));
     if (tag == null) continue;
     allowance = noteOutdated(tag, command == CACHE_STALE, allowance);

@@ -5,6 +5,7 @@ import { STRICT, wordOf } from "../../base/words";
 import { argc, firstArg, hash, nextArg, now, root } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey, inspectKey, readKey } from "../../command/key";
+import { countForCurve } from "../../curve/follow";
 import {
   STATE_FRESH, STATE_LOADING, STATE_MISS, STATE_REFRESHING, STATE_STALE, TOO_MANY_TAGS, WRONG_ARITY_CACHE_GET,
 } from "../../generated/texts";
@@ -12,6 +13,7 @@ import { casOf } from "../../keyspace/cas";
 import { clientFlagsOf, hasTagSet, marksOf, setMarks, STALE, TOKEN_SENT } from "../../keyspace/extension";
 import { countChange, lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { isValueless } from "../../keyspace/valueless";
+import { CURVE_LEASE_HITS, CURVE_LEASE_MISSES } from "../../layout/curve";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { NOTE_DEL } from "../../layout/note";
 import { TAGS_MAX } from "../../layout/tags";
@@ -73,6 +75,7 @@ export function cacheLease(): void {
   const count = argc - 2 - <u32>isStrict;
   if (ms == 0 || !checkTags(tags, count, TAGS_MAX)) return;
   const found = readKey();
+  countForCurve(found == 0 ? CURVE_LEASE_MISSES : CURVE_LEASE_HITS);
   if (!checkType(found)) return;
   let item = isStrict ? ifTagged(found, tags, count) : found;
   const wins = item == 0 || (needsLoad(item) && !isLeased(item));

@@ -1,6 +1,7 @@
 /** The dashboard. It polls the figures and the history once a second while the page is visible. */
 import './command-box.js';
 import './keys/edits.js';
+import type { CurveReport } from '../../../coordinator/handlers/diagnostics/miss-curve.js';
 import type { DashboardStats } from '../../page/stats.js';
 import type { TopKeys } from '../../page/top-keys.js';
 import { $ } from '../dom.js';
@@ -10,12 +11,14 @@ import { fillIncidents, fillTiles, fillVerdict, showSilence } from './health.js'
 import { fetchHistory } from './history.js';
 import { searchKeys } from './keys/search.js';
 import { selection, setMayWrite } from './keys/selection.js';
+import { fillMissCurve, showNoMissCurve } from './miss-curve.js';
 import { duration } from './numbers.js';
 import { fetchJson } from './requests.js';
 import { fillCostly, fillShards, fillSlow, fillTopKeys, showNoTopKeys } from './tables.js';
 
 const EVERY_MS = 1000;
 const TOP_KEYS_EVERY = 2;
+const CURVE_EVERY = 5;
 
 let last: DashboardStats | undefined;
 let polls = 0;
@@ -38,7 +41,7 @@ function show(now: DashboardStats): void {
   updateCharts();
 }
 
-/** The top keys need other permissions and a shard that answers, so nothing else waits for them or fails with them. */
+/** The top keys and the curve need other permissions, and shards or nodes that answer, so nothing else waits for them or fails with them. */
 async function poll(): Promise<void> {
   isPolling = true;
   const [stats, history] = await Promise.allSettled([fetchJson<DashboardStats>('dashboard/figures'), fetchHistory()]);
@@ -49,6 +52,7 @@ async function poll(): Promise<void> {
   if (stats.status === 'rejected') return showSilence(stats.reason, last);
   if (history.status === 'rejected') return showSilence(history.reason, last);
   show(stats.value);
+  if (polls % CURVE_EVERY === 0) fetchJson<CurveReport>('dashboard/curve').then(fillMissCurve, showNoMissCurve);
   if (polls++ % TOP_KEYS_EVERY === 0) fetchJson<TopKeys>('dashboard/keys').then(fillTopKeys, showNoTopKeys);
 }
 

@@ -9,6 +9,7 @@ import type { PubSubParts } from '../../../../acceptor/pubsub/parts.js';
 import { censusAnswerers } from '../../../../acceptor/replication/peers/census.js';
 import type { SchedulingParts } from '../../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../../acceptor/scheduling/slices.js';
+import type { StatsParts } from '../../../../acceptor/stats/parts.js';
 import { PROTOCOL_RESP2 } from '../../../../engine/layout/batch.js';
 import { Failure, OK, type Value } from '../../../../rings/messages/value.js';
 import { unpack } from '../../../partition/everywhere/publish.js';
@@ -17,7 +18,7 @@ import { arrayOf } from '../../../request/long-reply.js';
 import type { ClusterParts } from '../../../topology/parts.js';
 import { concernsAllKeys } from './keyspace.js';
 
-type Parts = Environment & ClusterParts & RequestParts & SchedulingParts & PubSubParts;
+type Parts = Environment & ClusterParts & RequestParts & SchedulingParts & PubSubParts & StatsParts;
 type Context = CommandContext<Parts>;
 
 /** Replies with the coverage, the number of shards and the command's reply. */

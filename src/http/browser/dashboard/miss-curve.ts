@@ -1,0 +1,34 @@
+/** The card "Would more memory help?": a column for each amount of memory, and the server's advice. */
+import type { CurveReport } from '../../../coordinator/handlers/diagnostics/miss-curve.js';
+import { $, classed, make, messageOf } from '../dom.js';
+import { replaceIfChanged } from './elements.js';
+import { counted, duration, mostOf, scaled, WRITE } from './numbers.js';
+
+export function fillMissCurve({ advice, points, causes, lookups, maxmemory, seconds, servers }: CurveReport): void {
+  const { evicted, expired, invalidated, unknown } = causes;
+  const unavoidable = expired + invalidated + unknown;
+  const top = mostOf(points, ({ misses }) => misses) || 1;
+  const columns = points.map(({ memory, misses }) => {
+    const column = classed('column', make('span'));
+    column.style.setProperty('--share', `${misses / top}`);
+    column.style.setProperty('--unavoidable', `${(100 * unavoidable) / (misses || 1)}%`);
+    const size = make('small', `${WRITE.bytes(memory * maxmemory)}${memory === 1 ? ', today' : ''}`);
+    return classed(
+      memory === 1 ? 'today' : 'other',
+      make('li', make('b', WRITE.share(misses / lookups)), column, size),
+    );
+  });
+  const share = (misses: number): string => WRITE.share(misses / lookups);
+  const whose = servers === 1 ? '' : ` on ${counted(servers, 'server')}; the memory is that of each node`;
+  const parts = `Today, ${share(evicted)} miss keys that were evicted (blue). No memory saves the rest (grey): ${share(expired)} expired, ${share(invalidated)} invalidated, ${share(unknown)} never stored.`;
+  replaceIfChanged('#curve-advice', [document.createTextNode(advice)]);
+  replaceIfChanged('#curve', columns);
+  $('#curve-note').textContent =
+    `misses among ${scaled(lookups)} look-ups in the last ${duration(1000 * seconds)}${whose}`;
+  $('#curve-causes').textContent = points.length === 0 ? '' : parts;
+}
+
+export function showNoMissCurve(error: unknown): void {
+  $('#curve-note').textContent = `Not available: ${messageOf(error)}`;
+  for (const part of ['#curve-advice', '#curve', '#curve-causes']) $(part).replaceChildren();
+}
