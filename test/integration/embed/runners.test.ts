@@ -206,7 +206,9 @@ describe('Vitest', () => {
           assert(++tries % 2 === 0, 'the first try fails');
         });`;
       writeTests({ 'a.test.mjs': text });
-      expect(vitest({ sequence: { hooks }, retry: 1 }, source as string)).toContain('Tests  2 passed');
+      // The user's project retries, not this test.
+      const retry = 1;
+      expect(vitest({ sequence: { hooks }, retry }, source as string)).toContain('Tests  2 passed');
     });
   });
 

@@ -17,6 +17,9 @@ export class VirtualTime {
     this.#replace(performance, 'now', () => start + this.elapsed);
     // Whole milliseconds then begin at the same moments in every run.
     start += 1.5 - (monotonic() % 1);
+    // A real wall clock would gain on a busy machine, which looks like a suspend.
+    const date = Date.now();
+    this.#replace(Date, 'now', () => date + Math.floor(this.elapsed));
     this.#replace(Math, 'random', () => random.word() / 2 ** 32);
     this.#replace(globalThis, 'setTimeout', (run: () => void, ms = 0) => this.#after(ms, run));
     this.#replace(globalThis, 'clearTimeout', (timer) => {
