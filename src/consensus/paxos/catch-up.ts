@@ -9,7 +9,7 @@ export class CatchUp<Command, Reply> {
   readonly #shared: Shared<Command, Reply>;
   readonly #proposer: Proposer<Command, Reply>;
   #walk: Walk<Command, Reply> | undefined;
-  /** Those for whom the walk has begun late enough, and those who need the next. */
+  /** The callers that asked before the current walk began. Later ones wait for the next, since it may have passed a key. */
   #served: Done[] = [];
   #waiting: Done[] = [];
   #startedAt = 0;
