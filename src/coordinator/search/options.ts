@@ -35,7 +35,8 @@ export class SearchOptions implements QueryOptions {
   count = 10;
   timeoutMs: number | undefined;
   hasScores = false;
-  scorer: (typeof SCORERS)[number] = 'BM25STD';
+  /** Without one, words are counted, which is the order that stored indexes of 0.2.0 must keep. */
+  scorer: (typeof SCORERS)[number] | undefined;
   /** FILTER and GEOFILTER. */
   readonly filters: Query[] = [];
   readonly #fields: readonly Field[];
@@ -50,6 +51,7 @@ export class SearchOptions implements QueryOptions {
       if (!this.#readFlag(option) && !this.#read(option, words))
         throw new Failure(`ERR Unknown argument \`${shown(word)}\``);
     }
+    if (this.hasScores) this.scorer ??= 'BM25STD';
     this.hasContent &&= this.returned?.size !== 0;
     if (this.dialect > 2 && on === 'JSON' && this.hasContent) throw absent(`DIALECT ${this.dialect} for JSON content`);
   }

@@ -194,7 +194,8 @@ export class Search implements Inquiry {
       skip: this.#sortsAgain ? 0 : Math.min(window.skip, nearest?.count ?? window.skip),
       content: count === 0 ? [] : this.#content,
       ...limit,
-      ...this.#ranking?.scoring(statistics),
+      // With statistics, a word without a slot scores 0.
+      ...(this.#options.scorer === 'DOCSCORE' ? { statistics: [0] } : this.#ranking?.scoring(statistics)),
     };
   }
 

@@ -2,7 +2,7 @@
 import { copyBytes } from "../base/bytes";
 import { equalSpans, Span, span, spanData, spanLength } from "../base/span";
 import {
-  EXCLUDES_MAX, EXCLUDES_MIN, FIELD_KEEPS_CASE, FIELD_STEMS, QUERY_ALL, QUERY_AND, QUERY_FUZZY, QUERY_GEO,
+  EXCLUDES_MAX, EXCLUDES_MIN, FIELD_KEEPS_CASE, FIELD_STEMS, FIELD_TEXT, QUERY_ALL, QUERY_AND, QUERY_FUZZY, QUERY_GEO,
   QUERY_INFIX, QUERY_MISSING, QUERY_NONE, QUERY_NOT, QUERY_NUMERIC, QUERY_OPTIONAL, QUERY_OR, QUERY_PHRASE,
   QUERY_PREFIX, QUERY_RANGE, QUERY_STEMMED, QUERY_SUFFIX,
 } from "../layout/search";
@@ -61,7 +61,7 @@ function unweightedScore(search: Search, clause: Clause): f64 {
     case QUERY_GEO: return zeroIf(hasNumberIn(search, clause));
     case QUERY_MISSING: return zeroIf(!isPresent(search.content, fieldOfClause(clause, 0)));
     case QUERY_RANGE: return zeroIf(measure(search, targetAt(search, clause.parameter), clause.first));
-    default: return !hasWord(search, clause) ? NO_MATCH : slotOfClause(clause) == 0 ? 0 : relevanceOf(search, clause);
+    default: return scoreOfWord(search, clause);
   }
 }
 
@@ -114,19 +114,26 @@ function isInCircle(clause: Clause, geohash: f64): bool {
   return distanceWithin(circle, geohash) != OUTSIDE;
 }
 
-function hasWord(search: Search, clause: Clause): bool {
+/** BM25 if the plan has statistics. Otherwise each occurrence counts with its field's weight. */
+function scoreOfWord(search: Search, clause: Clause): f64 {
   const schema = indexOf(search).schema;
+  let score = NO_MATCH;
   for (let i: u32 = 0; i < spanLength(clause.fields); i++) {
     const field = fieldAt(schema, fieldOfClause(clause, i));
     const terms = fieldBytes(schema, search.content, fieldOfClause(clause, i));
     const end = endOfSpan(terms);
+    let occurrences: u32 = 0;
     addEffort(50 + 2 * spanLength(terms));
     for (let at = spanData(terms); at < end; at = endOfSpan(termAt(at))) {
       if (!matchesTerm(clause, field, termAt(at)) || isBoundary(at)) continue;
-      if (clause.kind != QUERY_PHRASE || continuesPhrase(clause, endOfSpan(termAt(at)), end)) return true;
+      if (clause.kind == QUERY_PHRASE && !continuesPhrase(clause, endOfSpan(termAt(at)), end)) continue;
+      if (field.kind != FIELD_TEXT) return 0;
+      if (spanLength(search.plan.statistics) != 0) return slotOfClause(clause) == 0 ? 0 : relevanceOf(search, clause);
+      occurrences++;
     }
+    if (occurrences != 0) score = max<f64>(score, 0) + field.weight * occurrences;
   }
-  return false;
+  return score;
 }
 
 /** For a phrase, whether the term is its first word. */

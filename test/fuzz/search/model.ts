@@ -153,9 +153,10 @@ export class Candidate {
   readonly distances: (number | undefined)[] = [];
   readonly #fields: readonly Field[];
   readonly #probes: readonly Probe[];
-  readonly #relevance: Relevance;
+  /** Without it, words are counted. */
+  readonly #relevance: Relevance | undefined;
 
-  constructor({ fields }: Definition, document: Document, probes: readonly Probe[], relevance: Relevance) {
+  constructor({ fields }: Definition, document: Document, probes: readonly Probe[], relevance?: Relevance) {
     this.#relevance = relevance;
     this.document = document;
     this.#fields = fields;
@@ -214,13 +215,17 @@ export class Candidate {
         if (distance !== undefined && distance <= query.radius) this.distances[query.probe] = distance;
         return this.distances[query.probe] !== undefined;
       }
-      default:
-        return query.fields.some((field) => this.#has(field, query)) && this.#relevance.of(this.document, query);
+      default: {
+        const count = sumOf(query.fields.map((field) => this.#countIn(field, query)));
+        return count === undefined ? undefined : (this.#relevance?.of(this.document, query) ?? count);
+      }
     }
   }
 
-  #has(field: number, query: WordQuery): boolean {
-    return this.valuesOf(field).terms.some((terms) => terms.some(termTest(this.#fields[field] as Field, query)));
+  #countIn(position: number, query: WordQuery): number | undefined {
+    const field = this.#fields[position] as Field;
+    const { length } = this.valuesOf(position).terms.flatMap((terms) => terms.filter(termTest(field, query)));
+    return length === 0 ? undefined : length * (field.type === 'TEXT' ? field.weight : 0);
   }
 }
 

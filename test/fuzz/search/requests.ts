@@ -47,7 +47,7 @@ export class Request {
   readonly #sortBy: ByteString | undefined;
   readonly #sign: number;
   readonly #hasScores: boolean;
-  readonly #isRanked: boolean;
+  readonly #scorer: string | undefined;
   readonly #limit: readonly [number, number];
   /** Pairs of what is asked for and its name. */
   readonly #returned: readonly (readonly [ByteString, ByteString])[] | undefined;
@@ -62,7 +62,7 @@ export class Request {
     this.#sortBy = random.chance(0.5) ? random.pick([...sortable, ...this.#distances]) : undefined;
     this.#sign = this.#sortBy !== undefined && random.chance(0.5) ? -1 : 1;
     this.#hasScores = random.chance(0.4);
-    this.#isRanked = random.chance(0.9);
+    this.#scorer = random.pick([undefined, undefined, 'BM25STD', 'BM25STD', 'DOCSCORE']);
     this.#limit = random.pick([
       [0, 10],
       [0, keys],
@@ -80,7 +80,7 @@ export class Request {
       ...(dialect === 1 ? [] : ['PARAMS', `${2 * parameters.size}`, ...[...parameters].flat(), 'DIALECT', '2']),
       ...(this.#sortBy === undefined ? [] : ['SORTBY', this.#sortBy, this.#sign < 0 ? 'DESC' : 'asc']),
       ...(this.#hasScores ? ['WITHSCORES'] : []),
-      ...(this.#isRanked ? random.pick([[], ['SCORER', 'BM25STD']]) : ['SCORER', 'DOCSCORE']),
+      ...(this.#scorer === undefined ? [] : ['SCORER', this.#scorer]),
       ...(returned === undefined ? [] : ['RETURN', `${returned.length}`, ...returned]),
     ];
   }
@@ -91,11 +91,11 @@ export class Request {
 
   #ordered(documents: readonly Document[]): Ranked[] {
     const { query, probes, nearest } = this.#drawn;
-    const relevance = new Relevance(this.#definition, documents);
+    const relevance = this.#scorer || this.#hasScores ? new Relevance(this.#definition, documents) : undefined;
     let found = documents.flatMap((document): Ranked[] => {
       const candidate = new Candidate(this.#definition, document, probes, relevance);
       const rank = document.values && candidate.score(query);
-      return rank === undefined ? [] : [Object.assign(candidate, { rank: this.#isRanked ? rank : 1 })];
+      return rank === undefined ? [] : [Object.assign(candidate, { rank: this.#scorer === 'DOCSCORE' ? 1 : rank })];
     });
     if (nearest !== undefined) {
       const { probe, count } = nearest;

@@ -139,8 +139,7 @@ describe('a long document', () => {
     };
     await createIndex(stack, 'SCHEMA text TEXT');
     await stack.ask('HSET', 'd', 'text', names('w', 30_000).join(' '));
-    // Only scores would need its postings.
-    expect((await search(stack, 'w29999', 'NOCONTENT', 'SCORER', 'DOCSCORE')).keys).toEqual(['d']);
+    expect((await search(stack, 'w29999', 'NOCONTENT')).keys).toEqual(['d']);
     expect(steps()).toBeGreaterThan(100);
     expect(await countOf(stack, '"w29998 w29999"')).toBe(1);
     await stack.line('DEL d');
