@@ -10,12 +10,12 @@ import { stepPlace } from "../tree/cursor";
 import { inlineAt } from "../tree/record";
 import { AFTER_PREFIX, AT_KEY, foundPlace, searchTree } from "../tree/search";
 import { addEffort, effort, STEP_EFFORT } from "./effort";
-import { matchesTerm } from "./match";
 import { childOf, Clause, fieldOfClause, indexOf, queryOf, Search } from "./plan";
 import { CUT, ROW_BYTES, rowOfPosting, SEARCH_EFFORT, WHOLE } from "./postings";
 import { findRange, hasRanges, rangeCount, rangeEnd, rangeKey, treeOfClause } from "./ranges";
 import { Index } from "./rows";
 import { fieldAt } from "./schema";
+import { matchesTerm } from "./term-match";
 import { endOfSpan } from "./text";
 
 /** The bitmap is a directory of pages, which exist only if they have a candidate. */

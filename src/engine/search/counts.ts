@@ -13,8 +13,8 @@ import { addEffort, effort } from "./effort";
 import { markRemoved } from "./follow";
 import { finishUpdate } from "./indexer";
 import { hasPlanFlag, indexOf, precedes, queryOf, Search } from "./plan";
-import { expiryField, rowOfPosting } from "./postings";
-import { findNumbers, rangeStart } from "./ranges";
+import { rowOfPosting } from "./postings";
+import { findExpired, rangeStart } from "./ranges";
 import { CHANGED, countersOf, CURRENT, findDocument, Index, queueOf, REMOVED, rowAt, setStatus } from "./rows";
 import { sweepIndexes } from "./sweep";
 
@@ -24,11 +24,6 @@ const UNSETTLED_MAX: u32 = 1024;
 export function isWantedBin(search: Search, bin: u32): bool {
   const bins = bin < 64 ? search.plan.lowBins : search.plan.highBins;
   return ((bins >> <u64>bin) & 1) != 0 && !isHiddenState(stateOfBin(bin));
-}
-
-/** Finds the range of the rows whose content may have expired, and returns its length. */
-export function findExpired(index: Index): u32 {
-  return findNumbers(index, expiryField(index.schema), -Infinity, <f64>now);
 }
 
 /** Call before the search takes its number, so that it waits for the rows that this queues. */

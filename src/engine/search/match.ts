@@ -2,9 +2,8 @@
 import { copyBytes } from "../base/bytes";
 import { equalSpans, Span, span, spanData, spanLength } from "../base/span";
 import {
-  EXCLUDES_MAX, EXCLUDES_MIN, FIELD_KEEPS_CASE, FIELD_STEMS, FIELD_TEXT, QUERY_ALL, QUERY_AND, QUERY_FUZZY, QUERY_GEO,
-  QUERY_INFIX, QUERY_MISSING, QUERY_NONE, QUERY_NOT, QUERY_NUMERIC, QUERY_OPTIONAL, QUERY_OR, QUERY_PHRASE,
-  QUERY_PREFIX, QUERY_RANGE, QUERY_STEMMED, QUERY_SUFFIX,
+  EXCLUDES_MAX, EXCLUDES_MIN, FIELD_KEEPS_CASE, FIELD_TEXT, QUERY_ALL, QUERY_AND, QUERY_GEO, QUERY_MISSING, QUERY_NONE,
+  QUERY_NOT, QUERY_NUMERIC, QUERY_OPTIONAL, QUERY_OR, QUERY_PHRASE, QUERY_RANGE, QUERY_STEMMED,
 } from "../layout/search";
 import { distanceWithin, OUTSIDE, setCentre, Shape } from "../type/geo/shape";
 import { fieldBytes, isPresent } from "./content";
@@ -12,11 +11,9 @@ import { addEffort } from "./effort";
 import { measure, targetAt } from "./nearest";
 import { childOf, Clause, fieldOfClause, indexOf, Search } from "./plan";
 import { relevanceOf, slotOfClause } from "./ranking";
-import { Field, fieldAt, hasFieldFlag, locateTexts, Schema, textIn } from "./schema";
-import {
-  beginsWith, contains, endOfSpan, endsWith, foldCase, hasStem, isBoundary, isWithinEdits, stemOf, termAt,
-  TEXT_SCRATCH_END,
-} from "./text";
+import { fieldAt, hasFieldFlag, locateTexts, Schema, textIn } from "./schema";
+import { matchesTerm } from "./term-match";
+import { endOfSpan, foldCase, isBoundary, stemOf, termAt, TEXT_SCRATCH_END } from "./text";
 
 /** In place of a score, which is never negative. */
 export const NO_MATCH: f64 = -1;
@@ -134,25 +131,6 @@ function scoreOfWord(search: Search, clause: Clause): f64 {
     if (occurrences != 0) score = max<f64>(score, 0) + field.weight * occurrences;
   }
   return score;
-}
-
-/** For a phrase, whether the term is its first word. */
-@inline
-export function matchesTerm(clause: Clause, field: Field, term: Span): bool {
-  const word = textIn(clause.items, 0);
-  switch (clause.kind) {
-    case QUERY_PREFIX: return beginsWith(term, word);
-    case QUERY_SUFFIX: return endsWith(term, word);
-    case QUERY_INFIX: return contains(term, word);
-    case QUERY_FUZZY: return isWithinEdits(term, word, clause.parameter);
-    default: return equalSpans(term, word) || (usesStem(clause, field) && hasStem(term, textIn(clause.items, 1)));
-  }
-}
-
-/** The stem is the clause's second word. */
-@inline
-export function usesStem(clause: Clause, field: Field): bool {
-  return clause.kind == QUERY_STEMMED && hasFieldFlag(field, FIELD_STEMS);
 }
 
 function continuesPhrase(clause: Clause, at: usize, end: usize): bool {

@@ -1,5 +1,6 @@
 /** The ranges of records (postings.ts) that name all rows which a clause without children may match. */
 import { EMPTY_SPAN, Span, spanLength } from "../base/span";
+import { now } from "../command/context";
 import {
   EXCLUDES_MAX, EXCLUDES_MIN, QUERY_GEO, QUERY_NUMERIC, QUERY_PHRASE, QUERY_PREFIX, QUERY_STEMMED,
 } from "../layout/search";
@@ -8,11 +9,11 @@ import { AFTER_PREFIX, AT_KEY, searchTree } from "../tree/search";
 import { cellCode, DEPTH_MAX, LATITUDE_LIMIT, LONGITUDE_LIMIT } from "../type/geo/grid";
 import { cosineOf, EARTH_RADIUS, RADIANS_PER_DEGREE } from "../type/geo/shape";
 import { addEffort } from "./effort";
-import { usesStem } from "./match";
 import { Clause, fieldOfClause } from "./plan";
-import { CUT, numberKey, postingKey, SEARCH_EFFORT, STEM, withEnding } from "./postings";
+import { CUT, expiryField, numberKey, postingKey, SEARCH_EFFORT, STEM, withEnding } from "./postings";
 import { Index } from "./rows";
 import { fieldAt, textIn } from "./schema";
+import { usesStem } from "./term-match";
 
 /** A circle lies within three by three cells of a grid. */
 const CELLS_ACROSS: u32 = 3;
@@ -53,6 +54,11 @@ export function findNumbers(index: Index, field: u32, least: f64, most: f64, exc
   rangeKey = numberKey(field, least);
   // No row has a number that begins with these bits.
   return findStart(tree, (excluded & EXCLUDES_MIN) != 0 ? withEnding(rangeKey, 0xff) : rangeKey);
+}
+
+/** Finds the range of the rows whose content may have expired, and returns its length. */
+export function findExpired(index: Index): u32 {
+  return findNumbers(index, expiryField(index.schema), -Infinity, <f64>now);
 }
 
 /** The records from `first` up to those that begin with `last`. */

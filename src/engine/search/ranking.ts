@@ -11,11 +11,11 @@ import {
 } from "../layout/search";
 import { fieldBytes } from "./content";
 import { addEffort, effort } from "./effort";
-import { matchesTerm } from "./match";
 import { childOf, Clause, fieldOfClause, indexOf, queryOf, Search, setStatistic, statisticAt } from "./plan";
 import { termKey } from "./postings";
 import { findBetween } from "./ranges";
 import { Field, fieldAt, fieldCount, hasFieldFlag, textIn } from "./schema";
+import { matchesTerm } from "./term-match";
 import { endOfSpan, hasStem, isBoundary, termAt } from "./text";
 
 /** Redis computes with these as float32 numbers. */
