@@ -22,7 +22,7 @@ const isWord = (name: unknown): name is string => typeof name === 'string' || Bu
  * Converts a key or a tag as ioredis does. Untyped callers also give numbers and objects such as ids. node-redis refuses
  * those with an error that looks like an outage.
  */
-export const wordOf = (name: unknown): string => (isWord(name) ? name : String(name ?? ''));
+const wordOf = (name: unknown): string => (isWord(name) ? name : String(name ?? ''));
 
 /** Refuses what would make different keys one. */
 export function checkedKey(name: unknown): string {
