@@ -38,7 +38,7 @@ function otherFailures({ results, expected, errors, isWhole, succeeded }) {
  */
 const MACHINE_ERRORS = [
   /^Error: (Test|Hook) timed out in \d+ms/,
-  /^Error: waited in vain$/,
+  /^Error: waited in vain( \(.*\))?$/,
   /^Error: (listen|bind) EADDRINUSE/,
   /^Error: (the server did not start:|bench:\S+ has ended) [\s\S]*(Address already in use|EADDRINUSE)/,
   /^Error: .*has ended \(code 1\): .*(Address already in use|EADDRINUSE)/,

@@ -3,6 +3,7 @@
  * old one fragmented. V8's own memory reducer may take half a minute to notice.
  */
 import { performance } from 'node:perf_hooks';
+import { RUNTIME } from '../base/system/runtime.js';
 
 const CHECK_MS = 500;
 /** The thread is idle if it has worked for less than this fraction of the time since the last check. */
@@ -12,6 +13,8 @@ const CHECKS_MAX = 60;
 
 /** Shrinks the main thread's heap once, as soon as it is idle. That blocks it for two full collections. */
 export function shrinkHeapWhenIdle(checksLeft = CHECKS_MAX): void {
+  // Bun and Deno report every event loop as idle.
+  if (RUNTIME !== 'Node.js') return;
   const before = performance.eventLoopUtilization();
   const check = (): void => {
     if (performance.eventLoopUtilization(before).utilization < IDLE_UTILIZATION) shrinkHeap();

@@ -91,7 +91,8 @@ export class RawClient {
 
   /** Waits for the next `count` replies. */
   async replies(count: number): Promise<Reply[]> {
-    await soon(this.#until(() => this.#replies.length >= count || this.isClosed));
+    const arrival = this.#until(() => this.#replies.length >= count || this.isClosed);
+    await soon(arrival, undefined, `after ${this.received} replies`);
     if (this.#replies.length < count) {
       const last = String(plain(this.#replies.at(-1))).slice(0, 200);
       throw new Error(`closed after ${this.#replies.length} of ${count} replies, the last one ${last}`);

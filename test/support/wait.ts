@@ -20,11 +20,11 @@ export async function waitFor(condition: () => boolean | Promise<boolean>, deadl
   }
 }
 
-/** Adds a timeout to a promise. */
-export async function soon<T>(promise: Promise<T>, deadlineMs = DEADLINE_MS): Promise<T> {
+/** Adds a timeout to a promise. Its error names `what`, because a timer's stack shows no caller. */
+export async function soon<T>(promise: Promise<T>, deadlineMs = DEADLINE_MS, what = ''): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(new Error('waited in vain')), deadlineMs);
+    timer = setTimeout(() => reject(new Error(`waited in vain${what && ` (${what})`}`)), deadlineMs);
   });
   try {
     return await Promise.race([promise, late]);
