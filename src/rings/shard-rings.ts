@@ -6,6 +6,7 @@ import {
   COMMITS_TAIL,
   NEXT_EXPIRY,
   ORDER,
+  RANKS_BY_BM25,
   REPLIES_HEAD,
   REPLIES_TAIL,
   REQUESTS_HEAD,
@@ -64,6 +65,10 @@ export function orderFlag(words: Int32Array): Flag {
 
 export function roomWantedFlag(words: Int32Array): Flag {
   return new Flag(words, CONTROL + SPACE_WANTED);
+}
+
+export function bm25Flag(words: Int32Array): Flag {
+  return new Flag(words, CONTROL + RANKS_BY_BM25);
 }
 
 export function slowThreshold(words: Int32Array): Flag {

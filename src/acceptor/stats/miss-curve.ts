@@ -80,7 +80,8 @@ export function estimateMisses(servers: readonly MissCounts[]): MissEstimate {
   const sum = (counter: number): number => servers.reduce((total, counts) => total + (counts[counter] ?? 0), 0);
   const misses = Math.max(sum(CURVE_COUNTERS + 1) - sum(CURVE_LEASE_MISSES), 0);
   const lookups = misses + Math.max(sum(CURVE_COUNTERS) - sum(CURVE_LEASE_HITS), 0);
-  // A busy key that keeps missing distorts the others' counts, in the sample or not. A busy key is not evicted.
+  // The sample's counts are extrapolated, and may exceed the real misses if it has a hot key that often expires or is
+  // invalidated. Hot keys are not evicted, so only the other two causes are scaled down to fit.
   const evicted = Math.min(sum(CURVE_EVICTED), misses);
   const scale = Math.min((misses - evicted) / (sum(CURVE_EXPIRED) + sum(CURVE_INVALIDATED) || 1), 1);
   const [expired, invalidated] = [Math.floor(scale * sum(CURVE_EXPIRED)), Math.floor(scale * sum(CURVE_INVALIDATED))];

@@ -23,6 +23,7 @@ import { NETWORK } from './network.js';
 import type { Option } from './option.js';
 import { PROCESS } from './process.js';
 import { SCRIPTS } from './scripts.js';
+import { SEARCH } from './search.js';
 import { SECURITY } from './security.js';
 import { SHARDING } from './sharding.js';
 import { SNAPSHOTS } from './snapshots.js';
@@ -45,6 +46,7 @@ const GROUPS = {
   Shards: SHARDING,
   'Client limits': LIMITS,
   Scripts: SCRIPTS,
+  Search: SEARCH,
   Logging: LOGGING,
   Monitoring: MONITORING,
   Process: PROCESS,
@@ -69,6 +71,7 @@ const OPTIONS = {
   ...ANNOUNCE,
   ...LIMITS,
   ...SCRIPTS,
+  ...SEARCH,
   ...LOGGING,
   ...MONITORING,
   ...PROCESS,

@@ -35,7 +35,7 @@ export class SearchOptions implements QueryOptions {
   count = 10;
   timeoutMs: number | undefined;
   hasScores = false;
-  /** Without one, words are counted, which is the order that stored indexes of 0.2.0 must keep. */
+  /** Without a scorer, words are counted. Programs written for 0.2.0 depend on that order. */
   scorer: (typeof SCORERS)[number] | undefined;
   /** FILTER and GEOFILTER. */
   readonly filters: Query[] = [];

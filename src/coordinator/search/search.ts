@@ -77,7 +77,7 @@ function* sorted(found: readonly Found[], compare: Comparison): Steps<Found[]> {
  * The ranks at a shard between which it almost certainly has the documents of some overall ranks, if keys are spread
  * evenly. The margin is six standard deviations and a tenth, and vanishes for a shard with all bins.
  */
-function windowOf(start: number, end: number, share: number): Pick<Plan, 'skip' | 'keep'> {
+function ranksOf(start: number, end: number, share: number): Pick<Plan, 'skip' | 'keep'> {
   const margin = (rank: number): number => (1 - share) * (6 * Math.sqrt(rank * share) + (rank * share) / 10 + 16);
   return {
     skip: Math.max(Math.floor(start * share - margin(start)), 0),
@@ -114,7 +114,9 @@ export class Search implements Inquiry {
   readonly #content: Plan['content'];
   /** With all fields of a hash: the field of SORTBY, if it has an alias. */
   #alias: { readonly name: Buffer; readonly path: Buffer } | undefined;
-  /** Undefined if the reply does not depend on any word's score. */
+  /** Whether the reply depends on the scores of words. */
+  readonly #scoresWords: boolean;
+  /** Set if those are BM25's. */
   readonly #ranking: Ranking | undefined;
 
   /** `args` begin with the query. Throws a Failure. */
@@ -128,7 +130,8 @@ export class Search implements Inquiry {
     if (probe >= 0) this.#order = { by: 'distance', probe, descends };
     else this.#order = sortBy === undefined ? { by: 'score' } : { by: 'field', descends };
     this.#content = hasContent ? this.#chooseColumns() : [];
-    const isRanked = scorer === 'BM25STD' && count !== 0 && (hasScores || this.#order.by === 'score');
+    this.#scoresWords = scorer !== 'DOCSCORE' && count !== 0 && (hasScores || this.#order.by === 'score');
+    const isRanked = this.#scoresWords && scorer === 'BM25STD';
     const ranking = isRanked ? new Ranking(this.#parsed.query, definition.fields) : undefined;
     this.#ranking = ranking?.isEmpty ? undefined : ranking;
     this.firstRound = [this.#ranking === undefined ? FIRST : SURVEY];
@@ -183,19 +186,19 @@ export class Search implements Inquiry {
       return { ...NO_DOCUMENTS, ...this.#ranking.counting(), ...limit, task: 'countWords' };
     const { query, probes, nearest } = this.#parsed;
     const end = count === 0 ? 0 : offset + count;
-    const window = kind === REPEATED ? { skip: 0, keep: end } : windowOf(Math.min(offset, end), end, share);
+    const ranks = kind === REPEATED ? { skip: 0, keep: end } : ranksOf(Math.min(offset, end), end, share);
     return {
       query: joined('and', [query, ...filters]) as Query,
       probes,
       order: nearest === undefined ? this.#order : { by: 'nearest', ...nearest },
       sortField: this.#sortField,
       isSortedByNumber: this.#definition.fields[this.#sortField ?? -1]?.type === 'NUMERIC',
-      keep: nearest?.count ?? window.keep,
-      skip: this.#sortsAgain ? 0 : Math.min(window.skip, nearest?.count ?? window.skip),
+      keep: nearest?.count ?? ranks.keep,
+      skip: this.#sortsAgain ? 0 : Math.min(ranks.skip, nearest?.count ?? ranks.skip),
       content: count === 0 ? [] : this.#content,
       ...limit,
-      // With statistics, a word without a slot scores 0.
-      ...(this.#options.scorer === 'DOCSCORE' ? { statistics: [0] } : this.#ranking?.scoring(statistics)),
+      // With statistics, a word without a slot scores 0, and its first occurrence ends the scan.
+      ...(this.#scoresWords ? this.#ranking?.scoring(statistics) : { statistics: [0] }),
     };
   }
 

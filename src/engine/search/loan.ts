@@ -48,10 +48,11 @@ export function endBorrowing(search: Search): bool {
   return !(exceedsLoan && canEvict() && !isGranted(s.usedPages, 0));
 }
 
-/** Call after the search's last `endBorrowing`. */
+/** Call after the search's last `endBorrowing`. Each search repays its own bytes, and the last one all pages. */
 export function repay(search: Search): void {
   const s = state();
-  const pages = --s.borrowingSearches == 0 ? s.searchPages : 0;
+  s.borrowingSearches--;
+  const pages = s.borrowingSearches == 0 ? s.searchPages : 0;
   exempt(-pages, -search.exemptBytes);
   s.searchPages -= pages;
 }

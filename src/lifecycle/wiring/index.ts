@@ -13,6 +13,7 @@ import { Gate } from '../../acceptor/scheduling/gate.js';
 import { LongChanges } from '../../acceptor/scheduling/long-changes.js';
 import { Slices } from '../../acceptor/scheduling/slices.js';
 import { DatabaseLimits } from '../../acceptor/shards/database-limits.js';
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { UdpCounts } from '../../acceptor/sockets/udp/listener.js';
 import type { Traffic } from '../../acceptor/stats/counters.js';
 import { slowCommands } from '../../acceptor/stats/slow-commands.js';
@@ -35,6 +36,7 @@ import { copyIndexes } from '../../coordinator/partition/everywhere/indexes.js';
 import { Relay } from '../../coordinator/partition/everywhere/publish.js';
 import { Groups } from '../../coordinator/partition/groups.js';
 import { Routing } from '../../coordinator/partition/routing/routing.js';
+import { watchDefaultScorer } from '../../coordinator/search/default-scorer.js';
 import { Indexes } from '../../coordinator/search/indexes.js';
 import type { ConsensusView } from '../../coordinator/topology/cluster.js';
 import { Cluster } from '../../coordinator/topology/cluster.js';
@@ -142,6 +144,7 @@ export function wire(options: WiringOptions): Wiring {
   const indexes = new Indexes((encoded) =>
     Promise.all(ports.map(({ shard }) => internal.call(shard, commandId('_indexes'), encoded))),
   );
+  watchDefaultScorer(config, (ports[0] as ShardPort).engine);
   const core = { ...environment, ...lifecycle, ...requestParts, gate, databaseLimits, longChanges, slices, indexes };
   useLevel(core, supportedLevel(core.config.current));
 

@@ -58,6 +58,14 @@ it('covers all groups for any client, outside the log, or fails', async () => {
   for (let i = 0; i < 100; i++) expect(await aware.callWith(COUNT)).toEqual([3]);
   expect((await first.raftInfo())?.commit).toBeLessThan(before + 100);
 
+  // The default scorer of the client's node holds in all groups.
+  await client.callWith('FT.CREATE words SCHEMA t TEXT'.split(' '));
+  for (const [bin, text] of ['cat', 'cat cat b c d e f g h i j k'].entries())
+    await client.call('HSET', tagIn(bin), 't', text);
+  expect(await client.call('FT.SEARCH', 'words', 'cat', 'NOCONTENT')).toEqual([2, tagIn(1), tagIn(0)]);
+  await client.call('CONFIG', 'SET', 'search-default-scorer', 'BM25STD');
+  expect(await client.call('FT.SEARCH', 'words', 'cat', 'NOCONTENT')).toEqual([2, tagIn(0), tagIn(1)]);
+
   await second.kill();
   expect(await client.callWith(COUNT)).toMatch(/^-CLUSTERDOWN group/);
 });

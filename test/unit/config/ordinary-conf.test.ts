@@ -50,6 +50,11 @@ describe('packaged config files', () => {
     expect(warnings.at(-1)).toBe(`These options of Redis have no effect here: ${names.join(', ')}`);
   });
 
+  it('a default scorer that only Redis has is a warning', () => {
+    const { warnings } = startWith('search-default-scorer TFIDF');
+    expect(warnings).toContain('search-default-scorer TFIDF: only BM25STD can be made the default');
+  });
+
   it('a bare CR ends a line, and so a comment', () => {
     const { config } = startWith('# mine\rport 7000\r\rrequirepass secret\r');
     expect([config.port, config.requirepass]).toEqual([7000, 'secret']);

@@ -3,6 +3,7 @@ import type { Answer, CommandContext, Handlers } from '../../../acceptor/clients
 import type { Environment } from '../../../acceptor/environment.js';
 import { estimateMisses, type MissCounts, type MissEstimate } from '../../../acceptor/stats/miss-curve.js';
 import type { StatsParts } from '../../../acceptor/stats/parts.js';
+import { CURVE_REAL_SIZE } from '../../../engine/layout/curve.js';
 import { Double, type Value } from '../../../rings/messages/value.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import { waiting } from '../partition/everywhere/helpers.js';
@@ -19,8 +20,9 @@ export interface CurveReport extends MissEstimate {
   readonly maxmemory: number;
 }
 
-/** A change matters from this part of the misses on, within these parts of all look-ups. */
+/** A change of the misses matters if it reaches this part of them. */
 const PART_OF_MISSES = 0.1;
+/** The bounds of that threshold, as parts of all look-ups. */
 const [LEAST_PART, MOST_PART] = [0.001, 0.02];
 const SIZES = ['a quarter of', 'half', '', 'twice', 'four times'];
 const CAUSES = {
@@ -30,9 +32,10 @@ const CAUSES = {
   unknown: 'were never stored',
 };
 
+/** Names the least larger size that saves misses, or else the least size that adds none, or else why today's fits. */
 function adviceOf({ points, lookups, causes }: MissEstimate, evicts: boolean): string {
-  const real = points.findIndex(({ memory }) => memory === 1);
-  if (real < 0) return 'Too few look-ups have been sampled to say whether more memory would help.';
+  if (points.length === 0) return 'Too few look-ups have been sampled to say whether more memory would help.';
+  const real = CURVE_REAL_SIZE;
   const missesAt = (size: number): number => points[size]?.misses as number;
   const percentAt = (size: number): string => `${Number(((100 * missesAt(size)) / lookups).toFixed(1))} %`;
   const threshold = Math.min(Math.max(PART_OF_MISSES * missesAt(real), LEAST_PART * lookups), MOST_PART * lookups);

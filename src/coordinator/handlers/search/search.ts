@@ -7,8 +7,10 @@ import type { Answer, CommandContext } from '../../../acceptor/clients/handler.j
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import type { ShardPort } from '../../../acceptor/shards/shard-port.js';
 import { ACCESS_READ } from '../../../engine/layout/rights.js';
 import { LongWriter } from '../../request/long-reply.js';
+import { withDefaultScorer } from '../../search/default-scorer.js';
 import type { ByteString } from '../../search/definition.js';
 import { type Inquiry, ReplyReader, type Round } from '../../search/inquiry.js';
 import type { Part } from '../../search/plan.js';
@@ -33,7 +35,7 @@ function* merge(
 export async function readIndex(context: Context): Promise<Answer> {
   const { server, connection, command } = context;
   if (server.acceptor.records.database(connection) !== 0) return OTHER_DATABASE;
-  const words = wordsOf(context.args);
+  const words = withDefaultScorer(command, wordsOf(context.args), (server.ports[0] as ShardPort).engine);
   const name = words[0] as ByteString;
   const index = server.groups.isPartitioned ? undefined : await currentIndex(context, name);
   const definition = index?.definition ?? (await definitionInCluster(context, name));
