@@ -12,6 +12,7 @@ import { bytesForItems, itemsHeld, peerWith, ringshardLimit, ringshardWith } fro
 import { measureHits } from './hits.js';
 import { measureNext } from './next.js';
 import { COMMAND_LINE, type Options } from './options.js';
+import { measureCurve } from './real/curve.js';
 import { measureReal } from './real/measure.js';
 import { comparisonRows } from './report.js';
 import { measureTags } from './tags.js';
@@ -73,6 +74,10 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       await measureReal(options),
       options,
     );
+    return;
+  }
+  if (options.curve) {
+    publish({ ...COMMAND_LINE, about: 'Misses against resident memory.' }, await measureCurve(options), options);
     return;
   }
   if (options.tags) {

@@ -38,6 +38,7 @@ export const COMMAND_LINE = commandLine(
       kind: 'flag',
       help: 'measure a real cache instead: misses, CPU time and latency at equal resident memory',
     },
+    curve: { kind: 'flag', help: 'measure the misses of that cache instead, with limits up to --resident' },
     log: { kind: 'flag', help: 'with --real: all servers keep a log, which leaves out memcached' },
     values: {
       kind: 'text',

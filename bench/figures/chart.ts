@@ -3,6 +3,7 @@ import { formatRatio } from '../support/format.js';
 import type { Spread } from '../support/statistics.js';
 import { type Samples, throughputOf } from './measured.js';
 import { ONE_NODE_ROWS } from './rows.js';
+import { GRID, INK, picture, tag, text } from './svg.js';
 
 export const CHART_TITLE = 'Throughput against the better of Redis and Valkey';
 
@@ -10,7 +11,6 @@ const SERIES = [
   { mode: 'plain', label: 'no log', colour: '#1f63c8' },
   { mode: 'log', label: 'with a log', colour: '#e08a1e' },
 ] as const;
-const INK = '#1b1d22';
 
 /** In pixels. The plot is inset, so that a label fits beside the longest bar. */
 const WIDTH = 820;
@@ -20,16 +20,6 @@ const ROW_HEIGHT = 38;
 const BAR_HEIGHT = 14;
 
 type Scale = (ratio: number) => number;
-
-function tag(name: string, attributes: Record<string, string | number>, content?: string): string {
-  const written = Object.entries(attributes).map(
-    ([key, value]) => ` ${key}="${typeof value === 'number' ? Number(value.toFixed(1)) : value}"`,
-  );
-  return `<${name}${written.join('')}${content === undefined ? '/>' : `>${content}</${name}>`}`;
-}
-
-const text = (x: number, y: number, anchor: string, content: string): string =>
-  tag('text', { x, y, 'text-anchor': anchor }, content);
 
 /** The median as a bar, the range of the rounds as a line, and the label beyond both. */
 function bar({ median, min, max }: Spread, y: number, colour: string, xOf: Scale): string[] {
@@ -58,7 +48,7 @@ export function chartOf(measured: Samples): string {
     text(34 + 90 * i, 48, 'start', label),
   ]);
   const grid = Array.from({ length: 2 * reach + 1 }, (_, i) => 2 ** (i - reach)).flatMap((ratio) => [
-    tag('line', { x1: xOf(ratio), x2: xOf(ratio), y1: PLOT.top, y2: bottom, stroke: ratio === 1 ? INK : '#d9d9d4' }),
+    tag('line', { x1: xOf(ratio), x2: xOf(ratio), y1: PLOT.top, y2: bottom, stroke: ratio === 1 ? INK : GRID }),
     text(xOf(ratio), bottom + 16, 'middle', `${ratio}x`),
   ]);
   const rows = shown.flatMap(({ title }, i) => {
@@ -69,18 +59,11 @@ export function chartOf(measured: Samples): string {
     });
     return [text(TITLES_RIGHT, top + BAR_HEIGHT + 4, 'end', title), ...bars];
   });
-  const parts = [
-    tag('title', {}, CHART_TITLE),
-    // A ground of its own keeps it legible on a dark page.
-    tag('rect', { width: WIDTH, height, fill: '#fff' }),
-    tag('text', { x: 16, y: 26, 'font-size': 15, 'font-weight': 600 }, CHART_TITLE),
+  return picture(CHART_TITLE, WIDTH, height, [
     ...legend,
     ...grid,
     ...rows,
     text(xOf(1) - 12, bottom + 36, 'end', 'ringshard is slower'),
     text(xOf(1) + 12, bottom + 36, 'start', 'ringshard is faster'),
-  ];
-  const frame = { xmlns: 'http://www.w3.org/2000/svg', viewBox: `0 0 ${WIDTH} ${height}`, width: WIDTH, height };
-  const style = { 'font-family': 'system-ui, sans-serif', 'font-size': 12, fill: INK };
-  return `${tag('svg', { ...frame, ...style }, `\n${parts.join('\n')}\n`)}\n`;
+  ]);
 }

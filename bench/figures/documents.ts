@@ -1,9 +1,11 @@
-/** The page of figures and the README's tables, as pure functions of what was measured. */
+/** The page of figures and the README's table, as pure functions of what was measured. */
+import { formatWithUnit } from '../support/format.js';
 import { chartOf } from './chart.js';
-import { peersText, type Stored } from './measured.js';
-import { ONE_NODE_MODES, ONE_NODE_ROWS, REPLICATED_ROWS, type Row } from './rows.js';
+import { figureOf, peersText, type Stored } from './measured.js';
+import { missesChartOf } from './misses-chart.js';
+import type { PartName } from './parts.js';
 import { SECTIONS } from './sections.js';
-import { memoryTable, paragraphs, ratioCell, realTable, requestTable } from './tables.js';
+import { paragraphs, ratioCell, tableOf } from './tables.js';
 
 export const README_TABLE = /(?<=<!-- figures -->\n)[\s\S]*?(?=<!-- \/figures -->)/;
 
@@ -15,35 +17,39 @@ Each ratio is ringshard's figure divided by that of Redis or Valkey, whichever i
 Above 1x is better for throughput. Below 1x is better for misses, CPU time, latency and memory. ringshard's own
 figures are in brackets. With a log, all servers run with \`appendonly yes\` and \`appendfsync everysec\`.`;
 
-/** The text of each generated file, by its path from the project's root. Of the README, only the tables change. */
+/** Wins and losses alike, with ringshard's defaults. Tail latency is left out, because it varies severalfold. */
+const README_ROWS: readonly (readonly [title: string, part: PartName, metric: string])[] = [
+  ['a full cache of JSON and HTML: misses', 'real-text', 'misses'],
+  ['… CPU time per lookup', 'real-text', 'cpu'],
+  ['… median latency', 'real-text', 'p50'],
+  ['a full cache of random bytes: misses', 'real', 'misses'],
+  ['… missed bytes', 'real', 'missed-bytes'],
+  ['memory of an empty server', 'memory', 'memory/plain/0x'],
+  ['GET, 50 clients', 'requests', 'plain/GET-p1/per-second'],
+  ['… with pipelines of 16', 'requests', 'plain/GET-p16/per-second'],
+  ['SET on three nodes with disks, 50 clients', 'storage', 'disk-3/SET-p1/per-second'],
+  ['… one client', 'storage', 'disk-3/SET-c1/per-second'],
+];
+
+/** The text of each generated file, by its path from the project's root. Of the README, only the table changes. */
 export function documentsOf(stored: Stored, readme: string): Record<string, string> {
   return {
     'docs/performance.md': `${paragraphs(PAGE_HEAD, ...SECTIONS.map((section) => section(stored)))}\n`,
     'docs/performance.svg': chartOf(stored.requests),
-    'README.md': readme.replace(README_TABLE, () => readmeTablesOf(stored)),
+    'docs/misses.svg': missesChartOf(stored.curve),
+    'README.md': readme.replace(README_TABLE, () => readmeTableOf(stored)),
   };
 }
 
-function readmeTablesOf(stored: Stored): string {
-  const { real, 'real-log': realLog, 'real-text': realText, requests, replicated, memory } = stored;
-  const shown = (rows: readonly Row[]) => rows.filter(({ isInReadme }) => isInReadme);
-  const origin = requests && [
-    `Ratios to the better of ${peersText(requests)}, on Node.js ${requests.machine.node} and ${requests.machine.cores} cores shared with the client.`,
-    'More throughput is better, and fewer misses, less CPU time and less latency.',
-    ...requests.caveats,
-  ];
-  return paragraphs(
-    origin?.join('\n') ?? '',
-    realTable(ratioCell, real, realLog, realText),
-    requestTable(requests, shown(ONE_NODE_ROWS), ONE_NODE_MODES, ratioCell),
-    requestTable(
-      replicated,
-      shown(REPLICATED_ROWS),
-      ['replicated'],
-      ratioCell,
-      'three nodes against Redis with two replicas',
-    ),
-    memoryTable(memory),
-    '[All figures, and the method](docs/performance.md).\n',
-  );
+function readmeTableOf(stored: Stored): string {
+  const rows = README_ROWS.flatMap(([title, part, metric]) => {
+    const figure = figureOf(stored[part], metric);
+    if (figure === undefined) return [];
+    return [[title, ...[figure.ours, figure.theirs].map((n) => formatWithUnit(n, figure.unit)), ratioCell(figure)]];
+  });
+  const { requests } = stored;
+  const origin =
+    requests &&
+    `Measured against ${peersText(requests)}, on Node.js ${requests.machine.node} and ${requests.machine.cores} cores shared with the client.`;
+  return `${paragraphs(tableOf(['', 'ringshard', 'the better of Redis and Valkey', 'ratio'], rows), origin ?? '')}\n`;
 }

@@ -6,7 +6,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:figures',
     about:
-      'Runs the benchmarks behind the published figures, stores each part in bench/figures, and writes docs/performance.md, its chart and the tables in README.md from those. A smoke run stores nothing. To try single rows, use bench:requests.',
+      'Runs the benchmarks behind the published figures, stores each part in bench/figures, and writes docs/performance.md, its charts and the table in README.md from those. A smoke run stores nothing. To try single rows, use bench:requests.',
     example: '--only real,real-log',
   },
   {

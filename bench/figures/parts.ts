@@ -10,7 +10,7 @@ export interface Part {
   readonly isOnLts?: boolean;
 }
 
-const HEADLINES = ONE_NODE_ROWS.filter(({ isInReadme }) => isInReadme)
+const HEADLINES = ONE_NODE_ROWS.filter(({ isOnLts }) => isOnLts)
   .flatMap((row) => ONE_NODE_MODES.map((mode) => caseOf(mode, row)))
   .filter((name) => CASES.includes(name));
 
@@ -25,6 +25,7 @@ const OF_ONE_NODE = {
   real: REAL,
   'real-text': { ...REAL, command: `${REAL.command} --values packages` },
   'real-log': REAL_LOG,
+  curve: { command: 'cache --curve' },
   requests: { command: 'requests --rows plain,log', size: '--requests 64000' },
   'lts-real': { ...REAL, command: `${REAL.command} --servers redis,valkey,ringshard`, isOnLts: true },
   'lts-real-log': { ...REAL_LOG, isOnLts: true },

@@ -12,14 +12,14 @@ export type Mode = 'plain' | 'log' | 'cluster' | 'replicated';
 export interface Row {
   readonly title: string;
   readonly workload: Workload;
-  /** The README shows it too. */
-  readonly isInReadme: boolean;
+  /** The row is measured on the current LTS of Node.js too. */
+  readonly isOnLts: boolean;
 }
 
-const row = (title: string, name: string, workload: Omit<Workload, 'name'>, isInReadme = false): Row => ({
+const row = (title: string, name: string, workload: Omit<Workload, 'name'>, isOnLts = false): Row => ({
   title,
   workload: { ...workload, name },
-  isInReadme,
+  isOnLts,
 });
 
 const FLOORED = { hasFloor: true };
@@ -101,7 +101,7 @@ export const REPLICATED_RUNS = [
     role: 'follower',
     data: SMALL_DATA,
     rows: [
-      row('GET at a follower, 50 clients', 'GET-p1', { ...GET, ...SINGLE, share: 1 / 2 }, true),
+      row('GET at a follower, 50 clients', 'GET-p1', { ...GET, ...SINGLE, share: 1 / 2 }),
       row('GET at a follower, one client', 'GET-c1', { ...GET, ...ALONE }),
     ],
   },
@@ -110,9 +110,9 @@ export const REPLICATED_RUNS = [
     data: SMALL_DATA,
     rows: [
       row('SET, one client', 'SET-c1', { ...SET, ...ALONE, ...FLOORED }),
-      row('SET, 50 clients', 'SET-p1', { ...SET, ...SINGLE, ...FLOORED, share: 1 / 2 }, true),
-      row('SET, 50 clients; Redis with `WAIT 1`', 'WAIT-p1', { ...SET, ...SINGLE, forPeers: WAIT }, true),
-      row('SET, 50 clients, pipeline 16', 'SET-p16', { ...SET, ...PIPELINED, share: 2 }, true),
+      row('SET, 50 clients', 'SET-p1', { ...SET, ...SINGLE, ...FLOORED, share: 1 / 2 }),
+      row('SET, 50 clients; Redis with `WAIT 1`', 'WAIT-p1', { ...SET, ...SINGLE, forPeers: WAIT }),
+      row('SET, 50 clients, pipeline 16', 'SET-p16', { ...SET, ...PIPELINED, share: 2 }),
       row('EVALSHA, 50 clients', 'EVALSHA-p1', { ...EVALSHA, ...SINGLE, share: 1 / 2 }),
       row('EVALSHA, 50 clients, pipeline 16', 'EVALSHA-p16', { ...EVALSHA, ...PIPELINED, share: 1 / 2 }),
     ],
@@ -136,8 +136,13 @@ export type StorageKind = (typeof STORAGE_KINDS)[number];
 
 /** Measured at the leader of three copies. */
 export const STORAGE_RUNS = [
-  { data: SMALL_DATA, row: row('SET of 64 B', 'SET-p1', { ...SET, ...SINGLE, share: 1 / 2 }) },
-  { data: LARGE_DATA, row: row('SET of 16 KiB', 'SET-16k', { ...largeSet(LARGE_DATA, 1 / 15), hasFloor: false }) },
+  { data: SMALL_DATA, row: row('SET, 50 clients', 'SET-p1', { ...SET, ...SINGLE, share: 1 / 2 }) },
+  { data: SMALL_DATA, row: row('SET, one client', 'SET-c1', { ...SET, ...ALONE, share: 1 / 100 }) },
+  { data: SMALL_DATA, row: row('EVALSHA, 50 clients', 'EVALSHA-p1', { ...EVALSHA, ...SINGLE, share: 1 / 5 }) },
+  {
+    data: LARGE_DATA,
+    row: row('SET of 16 KiB, 50 clients', 'SET-16k', { ...largeSet(LARGE_DATA, 1 / 15), hasFloor: false }),
+  },
 ] as const;
 
 export const TAKEOVERS = [
@@ -174,3 +179,8 @@ export const memoryIdOf = (mode: Mode, step: number): string => `memory/${mode}/
 /** The rows and columns of the hits of `cached()`. */
 export const HIT_CALLERS = [1, 50] as const;
 export const HIT_PLACES = ['remote', 'local'] as const;
+
+/** The memory limits of the curve of misses, as shares of `--resident`. */
+export const CURVE_SHARES = [1 / 32, 1 / 16, 1 / 8, 1 / 4, 1 / 2, 3 / 4, 1] as const;
+/** The curve's column for ringshard with values that it can compress. */
+export const WITH_TEXT = 'ringshard-text';

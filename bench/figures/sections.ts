@@ -6,10 +6,21 @@ import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText, formatNumber, formatRatio } from '../support/format.js';
 import { FLOOR, OURS } from '../types/context.js';
 import { CHART_TITLE } from './chart.js';
-import { cpuOf, figureOf, type Measured, medianOf, peersText, type Stored, throughputOf } from './measured.js';
+import {
+  cpuOf,
+  figureOf,
+  type Measured,
+  medianOf,
+  metricOf,
+  peersText,
+  type Stored,
+  throughputOf,
+} from './measured.js';
+import { CURVES, MISSES_TITLE } from './misses-chart.js';
 import { PART_NAMES } from './parts.js';
 import {
   CLUSTER_ROWS,
+  CURVE_SHARES,
   FAR_READS,
   FULL_MEBIBYTES,
   HIT_CALLERS,
@@ -60,10 +71,29 @@ bytes. The JSON and HTML are cut from the files of npm packages, and ringshard a
 
 With a log, a few stalls of each server decide its p99 and p99.9, so those ratios vary severalfold from run to run. The
 row *p99 of the median second* is steadier.`,
-    realTable(fullCell, real, log, text),
+    realTable(real, log, text),
     serversTable('JSON and HTML', text),
     serversTable('random values', real),
     serversTable('random values, with a log', log),
+  );
+}
+
+function curveSection({ curve }: Stored): string {
+  const rows = CURVE_SHARES.map((_, step) => [
+    metricOf(curve, `misses/${step}`)?.label ?? '',
+    ...CURVES.map(({ server }) => {
+      const misses = valueCell(curve, `misses/${step}`, server);
+      return misses && `${misses} in ${valueCell(curve, `resident/${step}`, server)}`;
+    }),
+  ]);
+  return introduced(
+    `## Misses against memory
+
+![${MISSES_TITLE}](misses.svg)
+
+These are the keys and values of the real cache, without TTLs ([method](methods.md#misses-against-memory)). ringshard's
+lines begin further right, because its process includes Node.js.`,
+    tableOf(['misses, and resident memory', ...CURVES.map(({ label }) => label)], rows),
   );
 }
 
@@ -75,7 +105,7 @@ function requestsSection({ requests }: Stored): string {
 
 The bars are medians, and the lines span the rounds. This is Node.js ${requests.machine.node}.
 
-${requestTable(requests, ONE_NODE_ROWS, ONE_NODE_MODES, fullCell)}
+${requestTable(requests, ONE_NODE_ROWS, ONE_NODE_MODES)}
 
 The script of EVALSHA has a GET and a SET, and the transaction five of each. Either counts as one request.`;
 }
@@ -83,8 +113,8 @@ The script of EVALSHA has a GET and a SET, and the transaction five of each. Eit
 function ltsSection({ 'lts-real': real, 'lts-real-log': log, 'lts-requests': requests }: Stored): string {
   return introduced(
     `## On the current LTS\n\nThe headline rows on Node.js ${(real ?? log ?? requests)?.machine.node}.`,
-    realTable(fullCell, real, log),
-    requestTable(requests, ONE_NODE_ROWS, ONE_NODE_MODES, fullCell),
+    realTable(real, log),
+    requestTable(requests, ONE_NODE_ROWS, ONE_NODE_MODES),
   );
 }
 
@@ -227,10 +257,7 @@ function storageSection({ storage: run }: Stored): string {
     ['p99', ...cells('lookups/p99')],
     ['misses', ...cells('lookups/misses')],
     ['resident memory above `maxmemory`', ...cells('lookups/above', againstCell)],
-    ...STORAGE_RUNS.map(({ row }) => [
-      `${row.title}, 50 clients: throughput`,
-      ...cells(`${row.workload.name}/per-second`),
-    ]),
+    ...STORAGE_RUNS.map(({ row }) => [`${row.title}: throughput`, ...cells(`${row.workload.name}/per-second`)]),
   ];
   return introduced(
     `## A cache on three nodes
@@ -265,7 +292,7 @@ all three processes, which share the machine's cores and disk. Writes go to the 
 them. Redis waits for a replica only in the row with \`WAIT 1\`, and its replicas may answer with stale data
 ([method](methods.md#three-nodes-against-replicas)).
 
-${requestTable(run, REPLICATED_ROWS, ['replicated'], fullCell)}
+${requestTable(run, REPLICATED_ROWS, ['replicated'])}
 
 The floor here is a majority write in three plain Node.js processes, which log the requests without parsing them.
 
@@ -284,7 +311,7 @@ function syncedSection({ synced }: Stored): string {
 The clients talk to the leader, which answers when two of the three nodes have synced the write. The peer is a *single*
 server with \`appendfsync always\`, so these ratios show the price of replication. CPU time is that of all three nodes,
 which share the machine's cores and disk.`,
-    requestTable(synced, CLUSTER_ROWS, ['cluster'], fullCell),
+    requestTable(synced, CLUSTER_ROWS, ['cluster']),
   );
 }
 
@@ -373,6 +400,7 @@ ${PART_NAMES.flatMap((name) => (stored[name] ? originRow(name, stored[name]) : [
 
 export const SECTIONS: readonly ((stored: Stored) => string)[] = [
   realSection,
+  curveSection,
   requestsSection,
   ltsSection,
   floorSection,

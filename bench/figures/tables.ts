@@ -31,25 +31,19 @@ export const paragraphs = (...texts: string[]): string => texts.filter((text) =>
 export const introduced = (text: string, ...tables: string[]): string =>
   paragraphs(...tables) && paragraphs(text, ...tables);
 
-export function requestTable(
-  run: Samples,
-  rows: readonly Row[],
-  modes: readonly Mode[],
-  cell: Cell,
-  corner = '',
-): string {
+export function requestTable(run: Samples, rows: readonly Row[], modes: readonly Mode[]): string {
   return tableOf(
-    [corner, ...modes.flatMap((mode) => [mode === 'log' ? 'with a log: throughput' : 'throughput', 'CPU time'])],
+    ['', ...modes.flatMap((mode) => [mode === 'log' ? 'with a log: throughput' : 'throughput', 'CPU time'])],
     rows.map((row) => [
       row.title,
-      ...modes.flatMap((mode) => [cell(throughputOf(run, mode, row)), cell(cpuOf(run, mode, row))]),
+      ...modes.flatMap((mode) => [fullCell(throughputOf(run, mode, row)), fullCell(cpuOf(run, mode, row))]),
     ]),
   );
 }
 
-export function realTable(cell: Cell, plain: Samples, log: Samples, text?: Samples): string {
+export function realTable(plain: Samples, log: Samples, text?: Samples): string {
   const cells = (run: Samples): string[] =>
-    ['misses', 'missed-bytes', 'cpu', 'p99', 'p999'].map((id) => cell(figureOf(run, id)));
+    ['misses', 'missed-bytes', 'cpu', 'p99', 'p999'].map((id) => fullCell(figureOf(run, id)));
   return tableOf(
     ['a real cache, at equal resident memory', 'misses', 'missed bytes', 'CPU time', 'p99', 'p99.9'],
     [

@@ -151,6 +151,12 @@ describe('bench:cache', () => {
     },
   );
 
+  it.runIf(IS_THOROUGH)('counts fewer misses with text than with random values', { timeout: LIMIT_MS }, async () => {
+    const { json } = await runBench('cache', ['--smoke', '--curve', '--servers', 'ringshard']);
+    const misses = sampled(json, 'misses/6');
+    expect(misses['ringshard-text']).toBeLessThan(misses.ringshard as number);
+  });
+
   it('compares all policies on the traces asked for', { timeout: LIMIT_MS }, async () => {
     const { stdout, json } = await runBench<JsonReport>('cache', ['--smoke', '--only', 'Zipf 0.8,loop of 1.1']);
     expect(json.comparisons.map(({ trace }) => trace)).toEqual(['Zipf 0.8', 'loop of 1.1 x items']);

@@ -28,14 +28,17 @@ it('shows the median of the ratios to the peer that is better at each figure', (
     }),
     metric('log/SET-p1/cpu', 'us', { redis: [2, 2, 2], valkey: [3, 3, 3], ringshard: [5, 6, 9] }),
   ];
-  const readme = 'Before.\n<!-- figures -->\nold\n<!-- /figures -->\nAfter.\n';
-  const documents = documentsOf({ requests: { ...measured, metrics } }, readme);
+  const documents = documentsOf({ requests: { ...measured, metrics } }, '');
   expect(documents['docs/performance.md']).toContain(
     '| SET, 50 clients |  |  | **0.50x** (100/s) | **3.00x** (6 us) |',
   );
   expect(documents['docs/performance.svg']).toContain('>0.50x<');
-  expect(documents['README.md']).toContain('| SET, 50 clients |  |  | 0.50x | 3.00x |');
-  expect(documents['README.md']).toMatch(/^Before\.\n<!-- figures -->\nRatios .*\.\n<!-- \/figures -->\nAfter\.\n$/s);
+});
+
+it("has a figure for each of the README's ten rows, and changes nothing around them", () => {
+  const readme = documentsOf(stored, 'Before.\n<!-- figures -->\nold\n<!-- /figures -->\nAfter.\n')['README.md'];
+  expect(readme).toMatch(/^Before\.\n<!-- figures -->\n\|.*\.\n<!-- \/figures -->\nAfter\.\n$/s);
+  expect(readme?.match(/\dx \|$/gm)).toHaveLength(10);
 });
 
 it('compares three nodes with Redis and the floor, and a far follower with its leader', () => {
@@ -45,7 +48,6 @@ it('compares three nodes with Redis and the floor, and a far follower with its l
     metric('far-reads', 'per second', { leader: [500], follower: [400] }),
   ];
   const documents = documentsOf({ replicated: { ...measured, metrics } }, read('README.md'));
-  expect(documents['README.md']).toContain('| SET, 50 clients | 0.60x | 3.00x |\n');
   expect(documents['docs/performance.md']).toContain('| **0.90x** (90/s) | **2.00x** (20 us) | 1.50x |');
   expect(documents['docs/performance.md']).toContain('**0.80x** (400/s) of the GETs');
 });
@@ -60,5 +62,5 @@ it('leads with the real cache, shows its caveats, and leaves out what is not sto
   const page = documents['docs/performance.md'];
   expect(page?.match(/(?<=^## ).*/gm)).toEqual(['A real cache', 'One node', 'The floor', 'Method']);
   expect(page).toContain('| 300 us | 200 us | 400 us | 100 us |\n\nThe generator was late.');
-  expect(documents['README.md']).toContain('| random values | 0.75x |  |  | 1.50x |  |\n\n');
+  expect(documents['README.md']).toContain('| a full cache of random bytes: misses | 15 % | 20 % | 0.75x |\n');
 });
