@@ -113,7 +113,7 @@ if (values.tangle) {
   const total = await playAll((seed) => playScripts(seed, canary));
   console.log(
     `${total.runs} runs from seed ${first} on: ${total.done} operations and ${total.unknown} of unknown outcome, ` +
-      `${total.windows} windows for followers, ${total.restarts} restarts: every property held`,
+      `${total.reservations} reservations for followers, ${total.restarts} restarts: every property held`,
   );
 } else if (values.diskless) {
   const total = await playAll((seed) => playDiskless(seed, canary));

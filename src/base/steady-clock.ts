@@ -18,8 +18,8 @@ export interface SteadyClockParts {
 
 /** `ahead` ignores smaller changes. Clients' absolute times are shifted by it and should read back unchanged. */
 const TOLERANCE_MS = 10;
-/** Log entries arrive with a delay. The least delayed one in each window gives the leader's time. */
-const WINDOW_MS = 10_000;
+/** Log entries arrive with a delay. The least delayed one in each time window gives the leader's time. */
+const TIME_WINDOW_MS = 10_000;
 /** The smallest backward correction. Smaller ones are skipped so that expired keys do not flicker back. */
 const MIN_STEP_BACK_MS = 100;
 
@@ -30,9 +30,9 @@ export class SteadyClock {
   #isPublishing = false;
   #publishedOffset = Number.NaN;
   #publishedAhead = 0;
-  /** The largest offset derived from the leader's time in this window, and when the window ends. */
-  #windowOffset = Number.NEGATIVE_INFINITY;
-  #windowEnd = Number.NEGATIVE_INFINITY;
+  /** The largest offset derived from the leader's time in this time window, and when that ends. */
+  #timeWindowOffset = Number.NEGATIVE_INFINITY;
+  #timeWindowEnd = Number.NEGATIVE_INFINITY;
 
   constructor(parts: SteadyClockParts) {
     this.#parts = parts;
@@ -82,15 +82,15 @@ export class SteadyClock {
   /** Follows a time just received from another node, ignoring the local wall clock. */
   followOther(timeMs: number, ahead: number): void {
     const at = this.#parts.monotonic();
-    this.#windowOffset = Math.max(this.#windowOffset, timeMs - at);
-    this.#offset = Math.max(this.#offset, this.#windowOffset);
+    this.#timeWindowOffset = Math.max(this.#timeWindowOffset, timeMs - at);
+    this.#offset = Math.max(this.#offset, this.#timeWindowOffset);
     this.#ahead = ahead - this.#back;
-    if (at >= this.#windowEnd) {
+    if (at >= this.#timeWindowEnd) {
       // After a gap, a single and possibly stale entry is no reason to step back.
-      const isWhole = at < this.#windowEnd + WINDOW_MS;
-      if (isWhole && this.#offset - this.#windowOffset > MIN_STEP_BACK_MS) this.#offset = this.#windowOffset;
-      this.#windowOffset = Number.NEGATIVE_INFINITY;
-      this.#windowEnd = at + WINDOW_MS;
+      const isWhole = at < this.#timeWindowEnd + TIME_WINDOW_MS;
+      if (isWhole && this.#offset - this.#timeWindowOffset > MIN_STEP_BACK_MS) this.#offset = this.#timeWindowOffset;
+      this.#timeWindowOffset = Number.NEGATIVE_INFINITY;
+      this.#timeWindowEnd = at + TIME_WINDOW_MS;
     }
     this.#publish();
   }

@@ -174,7 +174,7 @@ export class Driver {
       proposer: this.#proposer,
       applier: this.applier,
       origins: this.origins,
-      mayAppend: () => this.#mayAppend && this.dryRuns.windows.holder === undefined,
+      mayAppend: () => this.#mayAppend && this.dryRuns.reservations.holder === undefined,
       entryBytesMax: () => this.#entryBytesMax,
     });
     this.longRuns = new LongRuns({ ...parts, id: settings.id, sequencer: this.sequencer, own: this.#own });
@@ -386,11 +386,11 @@ export class Driver {
   /** An entry of writes goes first: any other would take its place. */
   #passOwn(now: number): void {
     const leader = this.isRecovered ? this.#leadership.leader : '';
-    this.dryRuns.windows.review(now);
+    this.dryRuns.reservations.review(now);
     this.dryRuns.own.pass(now, leader);
     this.sequencer.append();
     if (leader !== '') this.#own.pass(now, leader);
-    this.dryRuns.windows.grantNext(now);
+    this.dryRuns.reservations.grantNext(now);
   }
 
   #passAgain(): void {
@@ -466,7 +466,7 @@ export class Driver {
 
   /** The node for whose scripts the log waits. */
   get #holder(): NodeId | undefined {
-    return this.sequencer.runsFor ?? this.dryRuns.windows.holder;
+    return this.sequencer.runsFor ?? this.dryRuns.reservations.holder;
   }
 
   #allowForSize(now: number): void {

@@ -47,7 +47,7 @@ export class MainMessages {
     const { driver, duties, paxos, transport, succession, shards, post, thread } = this.#parts;
     driver.recallTail();
     switch (message.type) {
-      case 'window':
+      case 'reservation':
         driver.dryRuns.take(message);
         break;
       case 'run-done':

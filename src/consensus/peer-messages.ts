@@ -8,7 +8,7 @@ import type { Driver } from './driver.js';
 import type { Duties } from './group/duties.js';
 import { AUDIT, PAXOS, type PaxosService } from './leaderless/service.js';
 import type { ControlValue } from './peers/control.js';
-import { WINDOW } from './propose/dry-runs.js';
+import { RESERVATION } from './propose/dry-runs.js';
 import { RUN_LASTS } from './propose/long-runs.js';
 import type { RaftNode } from './raft/node.js';
 import { LEADER_TIME } from './read/leader-time.js';
@@ -56,7 +56,7 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: Pe
       driver().recallTail(false);
       if (value.kind === PAXOS) paxos()?.take(sender, payload);
       else if (value.kind === AUDIT) paxos()?.compare(sender, payload);
-      else if (value.kind === WINDOW) driver().dryRuns.takeControl(sender, value);
+      else if (value.kind === RESERVATION) driver().dryRuns.takeControl(sender, value);
       else if (value.kind === RUN_LASTS) driver().longRuns.takeControl(sender, value);
       else if (value.kind === LEADER_TIME) driver().leaderTime.take(sender, value);
       else if (value.kind === PUBLISHED) postPublished(post, value, payload);

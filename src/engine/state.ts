@@ -228,7 +228,7 @@ export class State {
   hotPaced: i64;
   /** When the counts were last halved, the milliseconds they then covered, and their total. */
   hotHalved: i64;
-  hotWindow: f64;
+  hotTimeWindow: f64;
   hotTotal: f64;
   /** hot/measure.ts: see `setMeasuring`; and the size of a frame with its reply from which a command may be large. */
   largeRequest: u32;

@@ -4,9 +4,9 @@ import type { Doorbell } from '../rings/doorbell.js';
 import { type Clock, DutyCycle } from './duty-cycle.js';
 import type { Engine } from './wasm/engine.js';
 
-/** A shard needs a thread once its rounds have taken BUSY_MS out of WINDOW_MS. Starting one costs about as much. */
+/** A shard needs a thread once its rounds have taken BUSY_MS out of TIME_WINDOW_MS. Starting one costs about as much. */
 const BUSY_MS = 50;
-const WINDOW_MS = 1000;
+const TIME_WINDOW_MS = 1000;
 /** A round counts for at most this, because a longer one was probably interrupted, or had to be compiled. */
 const ROUND_MAX_MS = 0.5;
 /** A shorter pause only yields to the event loop. */
@@ -54,7 +54,7 @@ export interface InlineCycleOptions {
 /** Rejects if the engine fails, like the task of a thread. While it sleeps, it does not keep the process alive. */
 export async function runInline(options: InlineCycleOptions): Promise<void> {
   const { cycle, bell, elapsed, onBusy, shouldLeave, isAbandoned } = options;
-  let windowEnd = 0;
+  let timeWindowEnd = 0;
   let busyMs = 0;
   for (let pauseMs = 0; ; ) {
     // This comes first, because the caller may still have the shard's lock.
@@ -69,8 +69,8 @@ export async function runInline(options: InlineCycleOptions): Promise<void> {
     pauseMs = cycle.step();
     // The next round usually finds nothing and unlocks the shard, so that the acceptor can use the direct lane.
     if (pauseMs === 0) pauseMs = cycle.step();
-    if (start >= windowEnd) {
-      windowEnd = start + WINDOW_MS;
+    if (start >= timeWindowEnd) {
+      timeWindowEnd = start + TIME_WINDOW_MS;
       busyMs = 0;
     }
     busyMs += Math.min(elapsed() - start, ROUND_MAX_MS);

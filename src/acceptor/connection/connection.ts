@@ -24,8 +24,8 @@ import type { WritePool } from './write-pool.js';
 const COMMAND = 'command';
 export type Answering = number | typeof COMMAND;
 
-/** The first `unitWindow`. */
-export const UNIT_WINDOW = 32;
+/** The first `unitLimit`. */
+export const INITIAL_UNIT_LIMIT = 32;
 
 /** Sees each request of a connection before it runs or is queued (lifecycle/faults/refusals.ts). */
 export interface Screen {
@@ -129,7 +129,7 @@ export class Connection {
   /** With a log: the units that a request of another kind could overtake. */
   unproposed = 0;
   /** At this many `units`, framing waits for their replies. Long replies lower it, and short ones raise it. */
-  unitWindow: number = UNIT_WINDOW;
+  unitLimit: number = INITIAL_UNIT_LIMIT;
 
   // Hints, each set by its fast path. A wrong one costs time, and changes no result.
 
@@ -144,8 +144,8 @@ export class Connection {
 
   /** Requests that have been forwarded to other groups and have no reply yet. */
   forwarded = 0;
-  /** At this many `forwarded`, framing waits for their replies. It adapts like `unitWindow`. */
-  forwardWindow = 32;
+  /** At this many `forwarded`, framing waits for their replies. It adapts like `unitLimit`. */
+  forwardLimit = 32;
   /** The connection is held until all `forwarded` requests are answered. */
   awaitsForwarded = false;
 

@@ -17,11 +17,11 @@ import type {
   Genesis,
   LevelNext,
   LogLine,
+  ReservationAction,
+  ReservationNews,
   ToConsensus,
   UnitsNext,
   WaitResult,
-  WindowAction,
-  WindowNews,
 } from '../../rings/messages/consensus.js';
 import type { RunDone, RunLasts, RunWanted } from '../../rings/messages/leader-run.js';
 import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL } from '../../rings/messages/log-entry.js';
@@ -67,7 +67,7 @@ export interface ReplicationOptions {
     apply(next: UnitsNext, done: () => void): Promise<void>;
     refuse(data: Uint8Array, error: string): void;
     flush(): void;
-    takeWindow(news: WindowNews): void;
+    takeReservation(news: ReservationNews): void;
     noteRunning(lasts: RunLasts): void;
     readonly leader: { start(wanted: RunWanted): Promise<void>; cancel(): void };
   };
@@ -281,7 +281,7 @@ export class Replication {
   }
 
   /** Tells the consensus thread about a dry run. */
-  tell(news: WindowAction | RunDone | RunLasts): void {
+  tell(news: ReservationAction | RunDone | RunLasts): void {
     this.#options.post(news);
   }
 
@@ -364,8 +364,8 @@ export class Replication {
         else if (message.data[ENTRY_KIND] === LOG_BATCHES) this.lane.refuse(message);
         else units.refuse(message.data, message.error);
         break;
-      case 'window':
-        units.takeWindow(message);
+      case 'reservation':
+        units.takeReservation(message);
         break;
       case 'run':
         units.leader.start(message).catch((error: Error) => this.#failedToApply(error));

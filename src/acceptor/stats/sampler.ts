@@ -1,7 +1,7 @@
 /** Samples the counters periodically, to compute rates over the last 1.5 seconds and peak memory use. */
 import type { Counters } from './counters.js';
 
-/** The same window as in Redis. */
+/** Rates are averaged over this many samples, as in Redis. */
 const SAMPLES = 16;
 
 export interface Rates {

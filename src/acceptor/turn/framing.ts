@@ -306,7 +306,7 @@ export class Framing {
   }
 
   /**
-   * Holds the connection if framing must wait for outstanding transactions or scripts. Up to `unitWindow`, more of their
+   * Holds the connection if framing must wait for outstanding transactions or scripts. Up to `unitLimit`, more of their
    * kind may follow them, and once they have been proposed, any request.
    */
   #awaitsUnits(connection: Connection, record: number, at: number, end: number): boolean {
@@ -314,7 +314,7 @@ export class Framing {
     const isPipelined = this.#dispatcher.log?.isPipelined === true;
     const takesAny = isPipelined && connection.unproposed === 0;
     if (!takesAny && this.#engine.exports.continuesUnits(record, at, end) === 0) connection.awaitProposals();
-    else if (this.units.fillsWindow(connection, isPipelined)) connection.whenIdle(() => {});
+    else if (this.units.reachesLimit(connection, isPipelined)) connection.whenIdle(() => {});
     else return false;
     return true;
   }
@@ -428,7 +428,7 @@ export class Framing {
 
   /** Goes on with a connection's pending input, after its last hold has been released. */
   resume(connection: Connection): void {
-    // A client that forwards is held after each window of requests, so framing never gets to check its output.
+    // A client that forwards is held whenever it reaches `forwardLimit`, so framing never gets to check its output.
     if (this.#dispatcher.forwarding === undefined || !this.#mustPause(connection))
       this.#pendingInput.resume(connection);
   }

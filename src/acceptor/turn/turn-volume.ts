@@ -7,7 +7,7 @@
 const LONG = 128 * 1024;
 /** From this size on, a request takes longer to copy than to run. */
 export const LONG_REQUEST = 4096;
-/** Window of the moving average of reply size, in turns. */
+/** The moving average of the reply size covers this many turns. */
 const MEAN_OVER = 8;
 
 export class TurnVolume {

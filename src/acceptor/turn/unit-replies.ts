@@ -7,7 +7,7 @@
 import { performance } from 'node:perf_hooks';
 import { debugAssert } from '../../base/assert.js';
 import { copyOf } from '../../shards/wasm/copy.js';
-import { type Connection, UNIT_WINDOW } from '../connection/connection.js';
+import { type Connection, INITIAL_UNIT_LIMIT } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
 import { Exchange } from '../connection/exchange.js';
 import type { Gatherer } from '../connection/gather.js';
@@ -19,9 +19,9 @@ const BUFFER_BYTES = 32 * 1024;
 const LOOPED_MAX = 64;
 
 /** Roughly the bytes of replies that a connection's outstanding units may add to its output. */
-const WINDOW_BYTES = 4 * 1024 ** 2;
-/** The window is this many times as wide where filling it costs a sync or a round trip. */
-const PIPELINED_WINDOWS = 4;
+const IN_FLIGHT_REPLY_BYTES = 4 * 1024 ** 2;
+/** `unitLimit` is multiplied by this where reaching it costs a sync or a round trip. */
+const PIPELINED_FACTOR = 4;
 /** Replies wait for no more than this much run time of bursts. */
 const WAITING_MS = 0.5;
 /** Replies from the log wait this long for those of the same entries. */
@@ -141,12 +141,14 @@ export class UnitReplies {
   }
 
   /**
-   * Whether framing must wait for the outstanding units. The window then doubles, until a long reply shrinks it. Outside
+   * Whether framing must wait for the outstanding units. The limit then doubles, until a long reply lowers it. Outside
    * a pipelined log it stays small, because all later requests wait for these units.
    */
-  fillsWindow(connection: Connection, isPipelined: boolean): boolean {
-    if (connection.units < connection.unitWindow * (isPipelined ? PIPELINED_WINDOWS : 1)) return false;
-    connection.unitWindow = isPipelined ? 2 * connection.unitWindow : Math.min(2 * connection.unitWindow, UNIT_WINDOW);
+  reachesLimit(connection: Connection, isPipelined: boolean): boolean {
+    if (connection.units < connection.unitLimit * (isPipelined ? PIPELINED_FACTOR : 1)) return false;
+    connection.unitLimit = isPipelined
+      ? 2 * connection.unitLimit
+      : Math.min(2 * connection.unitLimit, INITIAL_UNIT_LIMIT);
     return true;
   }
 
@@ -154,7 +156,8 @@ export class UnitReplies {
   answer(connection: Connection, slot: ReplySlot, reply: readonly (Buffer | Reference)[]): void {
     let bytes = 0;
     for (const { length } of reply) bytes += length;
-    if (bytes * connection.unitWindow > WINDOW_BYTES) connection.unitWindow = Math.ceil(WINDOW_BYTES / bytes);
+    if (bytes * connection.unitLimit > IN_FLIGHT_REPLY_BYTES)
+      connection.unitLimit = Math.ceil(IN_FLIGHT_REPLY_BYTES / bytes);
     debugAssert(slot.reply === undefined, 'a slot is answered once');
     slot.reply = reply;
     this.#endSlots(connection);

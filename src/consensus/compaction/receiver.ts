@@ -3,7 +3,7 @@
  * verified and the file synced, because the snapshot then replaces the log. After a lost chunk the transfer resumes
  * where it stopped.
  */
-import { WINDOW_CHUNKS_MAX } from '../../base/flow-window.js';
+import { SEND_WINDOW_CHUNKS_MAX } from '../../base/send-window.js';
 import type { SnapshotChunk } from '../raft/message.js';
 import { type Checksum, IncomingFile } from './incoming-file.js';
 import type { SnapshotStore } from './snapshot-store.js';
@@ -44,9 +44,9 @@ export class Receiver {
     return this.#incoming?.file.bytes ?? 0;
   }
 
-  /** A chunk beyond the sender's window is ignored. It will be requested again. */
+  /** A chunk beyond the send window is ignored. It will be requested again. */
   take(chunk: SnapshotChunk): void {
-    if (this.#waiting.length < WINDOW_CHUNKS_MAX) this.#waiting.push(chunk);
+    if (this.#waiting.length < SEND_WINDOW_CHUNKS_MAX) this.#waiting.push(chunk);
     this.#storeWaiting();
   }
 

@@ -4,7 +4,7 @@
  */
 
 import { assert } from '../../base/assert.js';
-import { type Flight, FlowWindow } from '../../base/flow-window.js';
+import { type Flight, SendWindow } from '../../base/send-window.js';
 import type { ChunkRequest } from '../raft/ready.js';
 
 const PATIENCE_MAX_MS = 15_000;
@@ -21,7 +21,7 @@ export class Transfer {
   askedAt: number;
   /** The offset of the next chunk. */
   next: number;
-  #window = new FlowWindow();
+  #sendWindow = new SendWindow();
   #sent: Sent[] = [];
   #hasSentLast = false;
   /** A chunk before this offset may be a second copy, which can still be in the socket when the first is confirmed. */
@@ -39,7 +39,7 @@ export class Transfer {
 
   /** `takesAhead`: the node keeps chunks that arrive while its disk is busy. */
   isDue(takesAhead: boolean): boolean {
-    return !this.#hasSentLast && (takesAhead ? this.#window.hasRoom : this.#sent.length === 0);
+    return !this.#hasSentLast && (takesAhead ? this.#sendWindow.hasRoom : this.#sent.length === 0);
   }
 
   ask(request: ChunkRequest, now: number): void {
@@ -57,7 +57,7 @@ export class Transfer {
   /** Gives up the chunks that are on their way. */
   #rewind(patienceMs: number): void {
     this.next = this.request.offset;
-    this.#window = new FlowWindow();
+    this.#sendWindow = new SendWindow();
     this.#sent = [];
     this.#hasSentLast = false;
     this.#patienceMs = Math.min(patienceMs, PATIENCE_MAX_MS);
@@ -66,7 +66,7 @@ export class Transfer {
   #confirm(offset: number, now: number): void {
     for (let sent = this.#sent[0]; sent !== undefined && sent.end <= offset; sent = this.#sent[0]) {
       this.#sent.shift();
-      this.#window.confirm(sent.flight, now);
+      this.#sendWindow.confirm(sent.flight, now);
       // It only halves, because a second copy seems fast when the first is confirmed.
       this.#patienceMs = Math.min(Math.max(this.#patienceMs / 2, 4 * (now - sent.flight.sentAt)), PATIENCE_MAX_MS);
       if (sent.buffer !== undefined) this.#free.push(sent.buffer);
@@ -80,14 +80,14 @@ export class Transfer {
 
   /** The chunk at `next` is being sent from `buffer`. */
   noteSent(buffer: Buffer, bytes: number, isLast: boolean, now: number): void {
-    assert(this.isDue(true), 'a chunk is sent only within the window');
+    assert(this.isDue(true), 'a chunk is sent only within the send window');
     const isFirstCopy = this.next >= this.#firstCopyFrom;
     this.next += bytes;
     this.#firstCopyFrom = Math.max(this.#firstCopyFrom, this.next);
     this.#hasSentLast = isLast;
     this.#sent.push({
       end: this.next,
-      flight: this.#window.send(bytes, now),
+      flight: this.#sendWindow.send(bytes, now),
       buffer: isFirstCopy ? buffer : undefined,
     });
   }

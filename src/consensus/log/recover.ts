@@ -21,10 +21,10 @@ import {
   sequenceOf,
 } from './segment-header.js';
 
-const WINDOW_BYTES = 1024 ** 2;
+const READ_BYTES = 1024 ** 2;
 
 /** Reads a file from start to end through one buffer, so that a start does not hold whole segments in memory. */
-class FileWindow {
+class BufferedReader {
   #buffer = Buffer.alloc(0);
   #file: DiskFile | undefined;
   /** The file's bytes from offset `start` on. Valid until the next call of `cover`. */
@@ -34,7 +34,7 @@ class FileWindow {
   /** Makes `bytes` include the file's range from `from` to `to`, as far as that exists. Returns the place of `from`. */
   cover(file: DiskFile, from: number, to: number): number {
     if (file !== this.#file || from < this.start || to > this.start + this.bytes.length) {
-      const length = Math.max(0, Math.min(Math.max(WINDOW_BYTES, to - from), file.size() - from));
+      const length = Math.max(0, Math.min(Math.max(READ_BYTES, to - from), file.size() - from));
       if (length > this.#buffer.length) this.#buffer = Buffer.allocUnsafeSlow(length);
       this.#file = file;
       this.bytes = file.read(from, length, this.#buffer);
@@ -45,9 +45,9 @@ class FileWindow {
 
   /** The offset after the last byte from `from` on that is not 0; `from` if there is none. */
   endOfData(file: DiskFile, from: number): number {
-    const zeros = Buffer.alloc(Math.min(WINDOW_BYTES, file.size()));
-    for (let to = file.size(); to > from; to -= WINDOW_BYTES) {
-      const first = Math.max(from, to - WINDOW_BYTES);
+    const zeros = Buffer.alloc(Math.min(READ_BYTES, file.size()));
+    for (let to = file.size(); to > from; to -= READ_BYTES) {
+      const first = Math.max(from, to - READ_BYTES);
       const at = this.cover(file, first, to);
       const part = this.bytes.subarray(at, at + to - first);
       if (!part.equals(zeros.subarray(0, part.length))) return first + part.findLastIndex((byte) => byte !== 0) + 1;
@@ -92,7 +92,7 @@ export function recover(disk: Disk, { clusterId, initial }: Identity): Recovered
     let contents: Contents | undefined;
     let dirtyEnd = 0;
     let syncedEnd = 0;
-    const window = new FileWindow();
+    const reader = new BufferedReader();
     const sequences = sequencesIn(disk);
     for (const sequence of sequences) {
       const path = pathOf(disk, sequence);
@@ -104,8 +104,8 @@ export function recover(disk: Disk, { clusterId, initial }: Identity): Recovered
       check(header, segment, before, contents, clusterId, path, disk);
       segment.salt = header.salt;
       contents ??= new Contents(header.firstIndex - 1, header.termBefore, initial);
-      syncedEnd = readRecords(window, segment, contents, path);
-      if (sequence === sequences.at(-1)) dirtyEnd = cut(window, segment, path);
+      syncedEnd = readRecords(reader, segment, contents, path);
+      if (sequence === sequences.at(-1)) dirtyEnd = cut(reader, segment, path);
     }
     contents ??= new Contents(initial.index, initial.term, initial);
     const { index, snapshot } = contents;
@@ -166,28 +166,28 @@ function check(
 }
 
 /** Replays the intact records and sets `segment.end`. Returns the highest offset known to be synced. */
-function readRecords(window: FileWindow, segment: Segment, contents: Contents, path: string): number {
+function readRecords(reader: BufferedReader, segment: Segment, contents: Contents, path: string): number {
   const { file, salt, sequence } = segment;
   let synced = SEGMENT_HEADER_BYTES;
   for (;;) {
     const offset = segment.end;
-    let at = window.cover(file, offset, offset + HEAD_BYTES);
-    let head = readHead(window.bytes, at, salt);
-    if (head !== undefined && head.end > window.bytes.length) {
-      at = window.cover(file, offset, window.start + head.end);
-      head = readHead(window.bytes, at, salt);
+    let at = reader.cover(file, offset, offset + HEAD_BYTES);
+    let head = readHead(reader.bytes, at, salt);
+    if (head !== undefined && head.end > reader.bytes.length) {
+      at = reader.cover(file, offset, reader.start + head.end);
+      head = readHead(reader.bytes, at, salt);
     }
-    if (head === undefined || !hasBody(window.bytes, at, head, salt)) return synced;
-    const wrong = contents.read(window.bytes, at, head, { segment: sequence, offset });
+    if (head === undefined || !hasBody(reader.bytes, at, head, salt)) return synced;
+    const wrong = contents.read(reader.bytes, at, head, { segment: sequence, offset });
     if (wrong !== undefined) throw new LogError('damaged', `${path}: offset ${offset}: ${wrong}`);
-    segment.end = window.start + head.end;
+    segment.end = reader.start + head.end;
     synced = Math.max(synced, head.synced);
   }
 }
 
 /** Returns the end of the torn tail. Throws if the bytes after the last record indicate corruption. */
-function cut(window: FileWindow, { file, end, salt }: Segment, path: string): number {
-  const dirtyEnd = window.endOfData(file, end);
+function cut(reader: BufferedReader, { file, end, salt }: Segment, path: string): number {
+  const dirtyEnd = reader.endOfData(file, end);
   if (dirtyEnd === end) return end;
   // From the start of a sector, as looksTorn() expects. A record that reaches beyond the data counts as torn either way.
   const start = end - (end % SECTOR_BYTES);

@@ -7,9 +7,9 @@ import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { addLitter } from '../../shards/wasm/litter.js';
 
 /** A writer waits while the other end has not read this many bytes. */
-const WINDOW_BYTES = 4 * 1024 ** 2;
+const SEND_WINDOW_BYTES = 4 * 1024 ** 2;
 /** A reader confirms in steps of this size, so that short messages cause no message back. */
-const CONFIRM_BYTES = WINDOW_BYTES / 4;
+const CONFIRM_BYTES = SEND_WINDOW_BYTES / 4;
 
 interface Opening {
   readonly port: MessagePort;
@@ -48,14 +48,14 @@ class PortStream extends Duplex {
     const copy = new Uint8Array(chunk);
     this.#unconfirmed += copy.length;
     this.#port.postMessage(copy, [copy.buffer]);
-    if (this.#unconfirmed < WINDOW_BYTES) done();
+    if (this.#unconfirmed < SEND_WINDOW_BYTES) done();
     else this.#onRoom = done;
   }
 
   #confirmed(bytes: number): void {
     this.#unconfirmed -= bytes;
     const onRoom = this.#onRoom;
-    if (this.#unconfirmed >= WINDOW_BYTES) return;
+    if (this.#unconfirmed >= SEND_WINDOW_BYTES) return;
     this.#onRoom = undefined;
     onRoom?.();
   }

@@ -1,20 +1,20 @@
 /**
- * Connects both sides of dry runs (own-window.ts, windows.ts) to the acceptor, to each other and to the peers.
+ * Connects both sides of dry runs (own-reservation.ts, reservations.ts) to the acceptor, to each other and to the peers.
  *
- * Next: own-window.ts for the acceptor's messages, which arrive through consensus/main-messages.ts.
+ * Next: own-reservation.ts for the acceptor's messages, which arrive through consensus/main-messages.ts.
  */
-import type { FromConsensus, WindowAction } from '../../rings/messages/consensus.js';
+import type { FromConsensus, ReservationAction } from '../../rings/messages/consensus.js';
 import { baseOf, isWrites } from '../../rings/messages/writes-entry.js';
 import type { ControlValue } from '../peers/control.js';
 import type { NodeId } from '../raft/entry.js';
 import type { Transport } from '../transport.js';
-import { OwnWindow } from './own-window.js';
-import { type WindowRequest, Windows, type WindowsParts } from './windows.js';
+import { OwnReservation } from './own-reservation.js';
+import { type ReservationRequest, Reservations, type ReservationsParts } from './reservations.js';
 
-/** Kind of the control frames about windows. */
-export const WINDOW = 'window';
+/** Kind of the control frames about log reservations. The value is part of the peer protocol, and must not change. */
+export const RESERVATION = 'window';
 
-export interface DryRunsParts extends Omit<WindowsParts, 'grant'> {
+export interface DryRunsParts extends Omit<ReservationsParts, 'grant'> {
   readonly transport: Transport;
   readonly post: (message: FromConsensus) => void;
   readonly monotonic: () => number;
@@ -27,15 +27,15 @@ export interface DryRunsParts extends Omit<WindowsParts, 'grant'> {
 export class DryRuns {
   readonly #id: NodeId;
   readonly #parts: DryRunsParts;
-  readonly windows: Windows;
-  readonly own: OwnWindow;
+  readonly reservations: Reservations;
+  readonly own: OwnReservation;
 
   constructor(settings: { readonly id: NodeId; readonly tickMs: number }, parts: DryRunsParts) {
     const { post, transport } = parts;
     this.#id = settings.id;
     this.#parts = parts;
-    this.windows = new Windows(settings, { ...parts, grant: (to, base) => this.#tell(to, 'grant', base) });
-    this.own = new OwnWindow({
+    this.reservations = new Reservations(settings, { ...parts, grant: (to, base) => this.#tell(to, 'grant', base) });
+    this.own = new OwnReservation({
       post,
       offer: (leader, data) => (leader === this.#id ? this.#offer(leader, data) : transport.forward(leader, [data])),
       request: (leader, request, base) => this.#tell(leader, request, base),
@@ -43,25 +43,25 @@ export class DryRuns {
   }
 
   get isIdle(): boolean {
-    return this.own.isIdle && this.windows.isIdle;
+    return this.own.isIdle && this.reservations.isIdle;
   }
 
   /** A message from the acceptor. */
-  take(message: WindowAction): void {
+  take(message: ReservationAction): void {
     const { post, monotonic, refusal } = this.#parts;
     const error = message.action === 'propose' ? refusal(message.data.length) : undefined;
     if (message.action === 'propose' && error !== undefined) {
-      post({ type: 'window', news: 'failed', base: baseOf(message.data), error });
-      this.own.take({ type: 'window', action: 'release' }, monotonic());
+      post({ type: 'reservation', news: 'failed', base: baseOf(message.data), error });
+      this.own.take({ type: 'reservation', action: 'release' }, monotonic());
     } else {
       this.own.take(message, monotonic());
     }
   }
 
-  /** Takes a follower's entry of writes, and its other entries during a window. Returns false for the rest. */
+  /** Takes a follower's entry of writes, and its other entries during a reservation. Returns false for the rest. */
   takeForwarded(from: NodeId, data: readonly Uint8Array[]): boolean {
     const [first] = data;
-    if (first === undefined || !isWrites(first)) return this.windows.hold(from, data);
+    if (first === undefined || !isWrites(first)) return this.reservations.hold(from, data);
     this.#offer(from, first);
     return true;
   }
@@ -70,15 +70,15 @@ export class DryRuns {
     if (typeof base !== 'number') return;
     if (request === 'grant') this.own.grant(base);
     else if (request === 'ask' || request === 'renew' || request === 'release')
-      this.windows.request(from, request, base, this.#parts.monotonic());
+      this.reservations.request(from, request, base, this.#parts.monotonic());
   }
 
   #offer(from: NodeId, data: Uint8Array): boolean {
-    return this.#parts.mayAppend() && this.windows.offer(from, data);
+    return this.#parts.mayAppend() && this.reservations.offer(from, data);
   }
 
-  #tell(to: NodeId, request: WindowRequest | 'grant', base: number): boolean {
-    const value = { kind: WINDOW, request, base };
+  #tell(to: NodeId, request: ReservationRequest | 'grant', base: number): boolean {
+    const value = { kind: RESERVATION, request, base };
     if (to !== this.#id) return this.#parts.transport.control(to, value);
     this.takeControl(to, value);
     return true;

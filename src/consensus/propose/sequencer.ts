@@ -42,7 +42,7 @@ export interface SequencerParts {
   /** As of the last entry that has been applied. */
   readonly origins: Origins;
   readonly post: (message: FromConsensus) => void;
-  /** Whether the log can be written, and no window is open. */
+  /** Whether the log can be written, and no node has reserved it (reservations.ts). */
   readonly mayAppend: () => boolean;
   readonly entryBytesMax: () => number;
   /** Schedules a round. */

@@ -4,6 +4,7 @@
  */
 import { DiskPace } from './disk-pace.js';
 import type { Entry, NodeId } from './entry.js';
+import { InFlight } from './in-flight.js';
 import { RaftLog } from './log.js';
 import { isVoter } from './membership.js';
 import { MembershipHistory } from './membership-history.js';
@@ -16,7 +17,6 @@ import { lacksLostEntries } from './readmission.js';
 import { FollowerReads, LeaderReads } from './reads.js';
 import type { ChunkRequest, ReadState, ReceivedChunk } from './ready.js';
 import { RULES, type Rules } from './rules.js';
-import { Window } from './window.js';
 
 /** Election timeouts for which a halted node lets the others try to win without it. */
 const STAND_IN_DELAY = 3;
@@ -33,7 +33,7 @@ export interface Leadership {
   readonly reads: LeaderReads;
   readonly grants: Grants;
   /** Proposals that are not applied yet. */
-  readonly unapplied: Window;
+  readonly unapplied: InFlight;
   /** Ticks since the last heartbeats. */
   heartbeatElapsed: number;
   isHeartbeatDue: boolean;
@@ -179,7 +179,7 @@ export function newLeadership(core: Core): Leadership {
     sinceTick: core.tick,
     reads: new LeaderReads(),
     grants: new Grants(),
-    unapplied: new Window(),
+    unapplied: new InFlight(),
     heartbeatElapsed: 0,
     isHeartbeatDue: true,
     isLearnerHeld: false,

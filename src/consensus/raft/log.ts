@@ -6,10 +6,10 @@
  */
 import { violated } from '../../base/assert.js';
 import type { Entry, SnapshotMeta } from './entry.js';
+import { InFlight } from './in-flight.js';
 import type { LogView } from './log-view.js';
 import type { StorageApply } from './ready.js';
 import { Unstable } from './unstable.js';
-import { Window } from './window.js';
 
 export class RaftLog {
   readonly view: LogView;
@@ -20,7 +20,7 @@ export class RaftLog {
   applied: number;
   /** The highest index handed to the state machine. */
   #applying: number;
-  readonly #inFlight = new Window();
+  readonly #inFlight = new InFlight();
   /** A received snapshot that is durable but not yet handed to the state machine. */
   #restored: SnapshotMeta | undefined = undefined;
 

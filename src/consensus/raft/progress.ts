@@ -1,15 +1,15 @@
 /** The leader's replication state for one node (section 10.2.1: pipelining). */
 import type { NodeId, SnapshotMeta } from './entry.js';
-import { Window } from './window.js';
+import { InFlight } from './in-flight.js';
 
 /**
  * probe: the match point is unknown; one append at a time.
- * replicate: appends are pipelined, up to the window.
+ * replicate: appends are pipelined, up to the send window.
  * snapshot: the entries that the node needs have been compacted; only the snapshot is sent.
  */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 
-/** The initial window in state replicate. It doubles each time `match` advances. */
+/** The initial send window in state replicate. It doubles each time `match` advances. */
 const FIRST_BYTES = 1 << 20;
 
 /** The tick of an event that has not happened. */
@@ -33,12 +33,12 @@ export class Progress {
   /** State probe: `next` at the last probe; 0 before the first. */
   probedNext = 0;
   /** State replicate: appends in flight. */
-  readonly window = new Window();
+  readonly inFlight = new InFlight();
   /**
-   * State replicate: limit on bytes in flight. It starts small because reading and sending a full window to a lagging
+   * State replicate: limit on bytes in flight. It starts small because reading and sending a full send window to a lagging
    * node at once would starve other work.
    */
-  windowBytes = FIRST_BYTES;
+  sendWindowBytes = FIRST_BYTES;
   /** An append is due even without entries, to find out what was lost. */
   isAppendDue = false;
   /** The latest commit was made with other followers. */
@@ -78,15 +78,15 @@ export class Progress {
     this.snapshot = undefined;
     this.isProbing = false;
     this.probedNext = 0;
-    this.window.clear();
+    this.inFlight.clear();
   }
 
   becomeReplicate(): void {
     this.state = 'replicate';
     this.next = this.match + 1;
     this.snapshot = undefined;
-    this.window.clear();
-    this.windowBytes = FIRST_BYTES;
+    this.inFlight.clear();
+    this.sendWindowBytes = FIRST_BYTES;
   }
 
   becomeSnapshot(snapshot: SnapshotMeta): void {
@@ -94,7 +94,7 @@ export class Progress {
     this.snapshot = snapshot;
     this.received = 0;
     this.chunkTick = NEVER;
-    this.window.clear();
+    this.inFlight.clear();
   }
 
   /** Records a match up to `index`. Returns whether `match` advanced. */
@@ -102,10 +102,10 @@ export class Progress {
     this.next = Math.max(this.next, index + 1);
     this.isProbing = false;
     this.isDoubtful = false;
-    this.window.release(index);
+    this.inFlight.release(index);
     if (index <= this.match) return false;
     this.match = index;
-    this.windowBytes *= 2;
+    this.sendWindowBytes *= 2;
     return true;
   }
 

@@ -42,9 +42,9 @@ function maybeSendAppend(core: Core, leadership: Leadership, peer: Progress): bo
   const { log, options, id: from, term } = core;
   const isProbe = peer.state === 'probe';
   if (isProbe && peer.isProbing) return false;
-  const { window } = peer;
-  const windowBytes = Math.min(peer.windowBytes, options.maxInflightBytes);
-  const isFull = window.count >= options.maxInflightMessages || window.bytes >= windowBytes;
+  const { inFlight } = peer;
+  const sendWindowBytes = Math.min(peer.sendWindowBytes, options.maxInflightBytes);
+  const isFull = inFlight.count >= options.maxInflightMessages || inFlight.bytes >= sendWindowBytes;
   const couldSend = peer.next <= log.lastIndex && !(isFull && !isProbe);
   // Bypass the rate limit for an up-to-date learner whose clients are waiting for these entries.
   const isHurried = peer.isCaughtUp && peer.awaitsCommit >= peer.next;
@@ -73,7 +73,7 @@ function maybeSendAppend(core: Core, leadership: Leadership, peer: Progress): bo
   }
   if (entries.length > 0) {
     peer.next += entries.length;
-    window.add(peer.next - 1, bytesOf(entries));
+    inFlight.add(peer.next - 1, bytesOf(entries));
   }
   return entries.length > 0;
 }

@@ -75,8 +75,8 @@ function peersOf({ leadership, log, tick, id, options }: Core): PeerStatus[] {
     match: peer.match,
     next: peer.next,
     lag: log.lastIndex - peer.match,
-    inflightMessages: peer.window.count,
-    inflightBytes: peer.window.bytes,
+    inflightMessages: peer.inFlight.count,
+    inflightBytes: peer.inFlight.bytes,
     isCaughtUp: peer.keepsUp(tick, options.electionTicks),
     silentTicks: peer.id === id ? 0 : Number.isFinite(peer.heardTick) ? tick - peer.heardTick : undefined,
   }));

@@ -13,7 +13,7 @@ import type { NodeId } from '../raft/entry.js';
 import { votersOf } from '../raft/membership.js';
 import { type Piece, STALLED_MS, WANTED } from './frames.js';
 
-/** Also the window: enough for 200 MB a second over a round trip of 20 ms. */
+/** Also the send window: enough for 200 MB a second over a round trip of 20 ms. */
 const PIPE_BYTES = 4 * 1024 ** 2;
 /** The request is repeated this often, and whenever there is room for this many more bytes. */
 const ASK_MS = 100;

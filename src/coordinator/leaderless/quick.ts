@@ -29,7 +29,7 @@ const UNUSUAL = CONN_MONITOR | CONN_SINGLE | CONN_SUBSCRIBED;
 /** The router checks the size of a request with more. */
 const BYTES_MAX = 256 * 1024;
 /** Requests in flight per connection. Replies are copies, and a run of short ones says nothing about the next. */
-const WINDOW_MAX = 256;
+const UNIT_LIMIT_MAX = 256;
 
 export class QuickLeaderless {
   readonly #server: Parts;
@@ -54,7 +54,7 @@ export class QuickLeaderless {
     if (call instanceof Failure) return false;
     if (server.monitors.isActive) server.monitors.showFrame(connection, frame);
     const slot = units.open(connection);
-    connection.unitWindow = Math.min(connection.unitWindow, WINDOW_MAX);
+    connection.unitLimit = Math.min(connection.unitLimit, UNIT_LIMIT_MAX);
     server.leaderless.submit(call, (reply) => {
       this.#count(command, errorOf(reply));
       units.answer(connection, slot, [Buffer.from(reply, 'latin1')]);

@@ -1,6 +1,6 @@
 /** `_hot`: reports the hot-key table. */
 import {
-  decay, hotAt, hotDatabase, hotKey, hotKeyBytes, hotKeyLength, hotWindow, minimumCountOf, writesOf,
+  decay, hotAt, hotDatabase, hotKey, hotKeyBytes, hotKeyLength, hotTimeWindow, minimumCountOf, writesOf,
 } from "../hot/table";
 import { HOT_SLOTS, state } from "../state";
 import { array, bulk, integer } from "../wire/resp";
@@ -17,7 +17,7 @@ const MILLI: f64 = 1000;
 export function hotCommand(): void {
   const s = state();
   decay(now);
-  const scale = MILLI * 1000 / max<f64>(hotWindow(now), 1000);
+  const scale = MILLI * 1000 / max<f64>(hotTimeWindow(now), 1000);
   const least = s.hotEvery == 1 ? 0 : <f64>(s.hotEvery * SAMPLES_MIN);
   let hot: u32 = 0;
   for (let i: u32 = 0; i < HOT_SLOTS; i++) hot += <u32>isHot(i, least);

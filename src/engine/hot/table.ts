@@ -3,7 +3,7 @@
  * with the lowest count and inherits that count, which is recorded as its error. So every key with more than
  * 1/HOT_SLOTS of all accesses is in the table, and count - error is a lower bound.
  *
- * Every HALVE_MS all counts are halved, and so is the time they stand for: count / window is a rate over the last
+ * Every HALVE_MS all counts are halved, and so is the time they stand for: count / time window is a rate over the last
  * twenty seconds or so.
  *
  *   hashes  u64 hash of each slot's key
@@ -122,7 +122,7 @@ export function decay(now: i64): void {
   let factor: f64 = 1;
   for (; halvings != 0; halvings--) {
     factor /= 2;
-    s.hotWindow = (s.hotWindow + <f64>HALVE_MS) / 2;
+    s.hotTimeWindow = (s.hotTimeWindow + <f64>HALVE_MS) / 2;
   }
   s.hotTotal *= factor;
   for (let i: u32 = 0; i < HOT_SLOTS; i++) decaySlot(i, factor);
@@ -137,6 +137,6 @@ function decaySlot(i: u32, factor: f64): void {
 }
 
 /** The time that the counts cover, in milliseconds. */
-export function hotWindow(now: i64): f64 {
-  return state().hotWindow + <f64>(now - state().hotHalved);
+export function hotTimeWindow(now: i64): f64 {
+  return state().hotTimeWindow + <f64>(now - state().hotHalved);
 }

@@ -44,7 +44,7 @@ function addUpcoming(end: usize, root: Root, request: usize): usize {
   return end + UPCOMING_SIZE;
 }
 
-/** Wasm has no prefetch instruction. Loads overlap only within the CPU's reorder window, so their loops are tight. */
+/** Wasm has no prefetch instruction. Loads overlap only within the CPU's reorder buffer, so their loops are tight. */
 function prefetchUpcoming(end: usize): void {
   let sum: u32 = 0;
   for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) sum += load<u32>(load<u32>(at, 4));
@@ -128,7 +128,7 @@ export function prefetchBatches(batch: usize, end: usize): u32 {
   let upcoming: usize = SCRATCH_UPCOMING;
   let count: u32 = 0;
   let left = AHEAD;
-  for (; batch < end && fitsWindow(batch, left); count++, batch += load<u32>(batch, BATCH_SIZE)) {
+  for (; batch < end && fitsLookahead(batch, left); count++, batch += load<u32>(batch, BATCH_SIZE)) {
     const frames: u32 = load<u16>(batch, BATCH_FRAMES);
     upcoming = addFrames(upcoming, rootOf(physicalOf(load<u8>(batch, BATCH_DATABASE))), batch + BATCH_HEADER, frames);
     left -= frames;
@@ -138,7 +138,7 @@ export function prefetchBatches(batch: usize, end: usize): u32 {
 }
 
 @inline
-function fitsWindow(batch: usize, left: u32): bool {
+function fitsLookahead(batch: usize, left: u32): bool {
   if ((load<u32>(batch, BATCH_SIZE) & RING_PAD) != 0) return false;
   const flags: u32 = load<u8>(batch, BATCH_FLAGS);
   const frames: u32 = load<u16>(batch, BATCH_FRAMES);

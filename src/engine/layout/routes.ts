@@ -9,7 +9,7 @@ export const ROUTES_BINS: u32 = 0;
 /** u8: 0 while all keys are in this group, and stay there. No key needs a check then. */
 export const ROUTES_DIVIDED: u32 = 192;
 /** u32: the most requests that the next call of the framer may forward. */
-export const ROUTES_WINDOW: u32 = 196;
+export const ROUTES_FORWARD_LIMIT: u32 = 196;
 /** u32: the bytes used at ROUTES_RECORDS. */
 export const ROUTES_USED: u32 = 200;
 /** A bit by route: a guest of this node leads that group, so cluster clients are not redirected for it. */

@@ -12,7 +12,7 @@ import { COMMAND_NAME, COMMAND_NAME_LENGTH, COMMAND_WRITE } from "../layout/comm
 import { CONN_FLAGS, CONN_MEMCACHED } from "../layout/connection";
 import {
   BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, BUNDLE_ROUTE, MARK_WRITES, RECORDS_SIZE, ROUTES_BUNDLE, ROUTES_RECORDS,
-  ROUTES_USED, ROUTES_WINDOW,
+  ROUTES_USED, ROUTES_FORWARD_LIMIT,
 } from "../layout/routes";
 import { dropFrame, frameAt, isInHeap } from "./request";
 import { FRAME_MAX, framer, INDEX_MAX } from "./staging";
@@ -39,7 +39,7 @@ export function forward(connection: usize, entry: usize, route: u32, flags: u32)
   store<u32>(record, bytes, RECORD_BYTES);
   const used = <u32>(nextRecord(record) - routes) - ROUTES_RECORDS;
   store<u32>(routes, used, ROUTES_USED);
-  if (++f.forwarded >= load<u32>(routes, ROUTES_WINDOW) || used + RECORD_MAX > RECORDS_SIZE || f.index > INDEX_MAX) {
+  if (++f.forwarded >= load<u32>(routes, ROUTES_FORWARD_LIMIT) || used + RECORD_MAX > RECORDS_SIZE || f.index > INDEX_MAX) {
     f.full = 1;
   }
   if (isInHeap()) dropFrame(connection);

@@ -16,11 +16,11 @@ export interface Refused {
 }
 
 /**
- * Answers a WindowAction. `granted`: the log ends with `base`, which has been dispatched. `refused`: no window has come in
+ * Answers a ReservationAction. `granted`: the log ends with `base`, which has been dispatched. `refused`: no reservation has come in
  * time. `decided`: the entry after `base` has been applied, whether it was the proposed one or not. `failed`: that is not
  * known, or the proposed one will never be in the log.
  */
-export type WindowNews = { readonly type: 'window' } & (
+export type ReservationNews = { readonly type: 'reservation' } & (
   | { readonly news: 'granted' | 'decided'; readonly base: number }
   | { readonly news: 'refused'; readonly error: string }
   | { readonly news: 'failed'; readonly base: number; readonly error: string }
@@ -206,7 +206,7 @@ export type FromConsensus =
   | Published
   | QuestionNews
   | Refused
-  | WindowNews
+  | ReservationNews
   | RunWanted
   | RunCancelled
   | RunLasts

@@ -22,10 +22,10 @@ interface LocalDone {
 }
 
 /**
- * Steps of a dry run (consensus/propose/own-window.ts): asks for a window, keeps it while a long script runs, gives it up,
+ * Steps of a dry run (consensus/propose/own-reservation.ts): asks for a reservation, keeps it while a long script runs, gives it up,
  * or proposes the entry of writes, with or without one.
  */
-export type WindowAction = { readonly type: 'window' } & (
+export type ReservationAction = { readonly type: 'reservation' } & (
   | { readonly action: 'ask' | 'renew' | 'release' }
   | { readonly action: 'propose'; readonly data: Uint8Array }
 );
@@ -199,7 +199,7 @@ export type ToConsensus =
   | AnswerPeer
   | LargeProposal
   | LocalDone
-  | WindowAction
+  | ReservationAction
   | RunDone
   | RunLasts
   | AdminRequest

@@ -129,7 +129,9 @@ it('answers the scripts around an endless one, and tells its node that it is bus
   await waitFor(async () => (await other.call('CONFIG', 'SET', 'busy-reply-threshold', 0)) === 'OK');
 });
 
-it('at feature level 8, goes on when a node stops in the middle of its window', { timeout: TIMEOUT_MS }, async () => {
+it('at feature level 8, goes on when a node stops in the middle of its reservation', {
+  timeout: TIMEOUT_MS,
+}, async () => {
   const old = await Cluster.start(3, { ...OPTIONS, 'max-feature-level': 8 });
   onTestFinished(() => old.end());
   const leader = await old.leader();

@@ -7,10 +7,10 @@ import { Applier } from '../../../src/consensus/apply/applier.js';
 import { Health } from '../../../src/consensus/health.js';
 import { Appender } from '../../../src/consensus/log/appender.js';
 import { DiskLog } from '../../../src/consensus/log/disk-log.js';
-import { OwnWindow } from '../../../src/consensus/propose/own-window.js';
+import { OwnReservation } from '../../../src/consensus/propose/own-reservation.js';
 import { Proposer } from '../../../src/consensus/propose/proposer.js';
+import { Reservations } from '../../../src/consensus/propose/reservations.js';
 import { Sequencer } from '../../../src/consensus/propose/sequencer.js';
-import { Windows } from '../../../src/consensus/propose/windows.js';
 import { LeaseHolder } from '../../../src/consensus/read/lease-holder.js';
 import { DryRunQueue } from '../../../src/coordinator/transactions/logged/dry-runs/queue.js';
 import { LeaderRuns } from '../../../src/coordinator/transactions/logged/leader/leader-runs.js';
@@ -34,7 +34,7 @@ function replace(target, name, make) {
 function rebasing(isRebased: (isRepeated: boolean) => boolean) {
   const seen = new Set<string>();
   return replace(
-    Windows.prototype,
+    Reservations.prototype,
     'offer',
     (offer) =>
       function (from, data) {
@@ -65,7 +65,7 @@ export const SCRIPT_CANARIES: Record<string, () => () => void> = {
     ),
   'run-again-too-soon': () =>
     replace(
-      OwnWindow.prototype,
+      OwnReservation.prototype,
       'settle',
       (settle) =>
         function (applied) {

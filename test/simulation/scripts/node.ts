@@ -273,7 +273,7 @@ export class SimulatedNode {
     if (messages.length === 0 && !isDue) return;
     driver.recallTail(false);
     for (const message of messages) {
-      if (message.type === 'window') driver.dryRuns.take(message);
+      if (message.type === 'reservation') driver.dryRuns.take(message);
       else if (message.type === 'run-done') driver.sequencer.takeResult(message);
       else if (message.type === 'local-done') driver.applier.localDone(message.index);
     }

@@ -6,7 +6,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
 import { PIPELINE_LEVEL, WRITES_LEVEL } from '../../../src/config/commands/levels.js';
-import { WINDOW } from '../../../src/consensus/propose/dry-runs.js';
+import { RESERVATION } from '../../../src/consensus/propose/dry-runs.js';
 import { LEADER_TIME } from '../../../src/consensus/read/leader-time.js';
 import { ALONE, type Transport } from '../../../src/consensus/transport.js';
 import { Random } from '../../support/random.js';
@@ -41,7 +41,7 @@ export class World {
   readonly nodes: SimulatedNode[];
   readonly operations: Operation[] = [];
   published: string[] = [];
-  readonly counts = { done: 0, unknown: 0, windows: 0, restarts: 0, unsynced: 0 };
+  readonly counts = { done: 0, unknown: 0, reservations: 0, restarts: 0, unsynced: 0 };
   readonly #time: VirtualTime;
   readonly #cut = new Set<string>();
   /** Nodes whose messages are lost. */
@@ -100,10 +100,10 @@ export class World {
       },
       forward: (to, data) => send(to, ({ driver }) => driver?.takeForwarded(id, structuredClone(data))),
       control: (to, value) => {
-        if (value.request === 'grant') this.counts.windows++;
+        if (value.request === 'grant') this.counts.reservations++;
         if (value.kind === LEADER_TIME && !this.isFaulty)
           return send(to, ({ driver }) => driver?.leaderTime.take(id, value));
-        return value.kind === WINDOW && send(to, ({ driver }) => driver?.dryRuns.takeControl(id, value));
+        return value.kind === RESERVATION && send(to, ({ driver }) => driver?.dryRuns.takeControl(id, value));
       },
       isConnected: () => true,
       maxLevelOf: () => this.level,
@@ -255,7 +255,7 @@ async function play(world: World): Promise<World['counts']> {
   world.heal();
   await world.settle();
   await world.until('the level has risen', () => nodes.every(({ stack }) => stack.gate.level === PIPELINE_LEVEL));
-  // A window that has run out keeps its holder waiting for a while.
+  // A reservation that has run out keeps its holder waiting for a while.
   for (let step = 0; step < CALM_STEPS; step++) await world.step(false);
   const calm = operations.length;
   for (let step = 0; step < CALM_STEPS; step++) await world.step(true);

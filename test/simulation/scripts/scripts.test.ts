@@ -19,12 +19,12 @@ const FIRST_SEEDS: Readonly<Record<string, number>> = {
 };
 
 it(`applies each script once, to the state that it ran on, for ${SEEDS} seeds`, async () => {
-  const sum = { done: 0, unknown: 0, windows: 0, restarts: 0, unsynced: 0 };
+  const sum = { done: 0, unknown: 0, reservations: 0, restarts: 0, unsynced: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
     for (const [name, count] of Object.entries(await playScripts(seed))) sum[name] += count;
   }
   expect(sum.done).toBeGreaterThan(SEEDS * 200);
-  expect(sum.windows).toBeGreaterThan(SEEDS * 5);
+  expect(sum.reservations).toBeGreaterThan(SEEDS * 5);
   expect(sum.unknown).toBeGreaterThan(0);
   expect(sum.unsynced).toBeGreaterThan(SEEDS);
   expect(sum.restarts).toBeGreaterThan(SEEDS);

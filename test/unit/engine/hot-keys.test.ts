@@ -98,7 +98,7 @@ it('halves counts every ten seconds, even across clock jumps', async () => {
   expect(before?.rate).toBeCloseTo(90, 0);
   stack.clock.advance(10_001);
   const [halved] = (await hotKeys(stack)).keys;
-  // A quarter of the accesses, for a window of 7.5 s: both were halved twice.
+  // A quarter of the accesses, for a time window of 7.5 s: both were halved twice.
   expect(halved?.rate).toBeCloseTo(225 / 7.5, 0);
   stack.clock.advance(-60_000);
   expect((await hotKeys(stack)).keys).toHaveLength(1);

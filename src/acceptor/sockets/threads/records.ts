@@ -3,7 +3,7 @@
  * (size, kind, socket id, value), and then `value` bytes if its kind has a payload.
  *
  * Flow control is by credit, as in TCP: the receiver confirms the bytes that it has passed on, and the sender stops at
- * a window of unconfirmed bytes. So a ring is always emptied promptly, and a slow client delays no other.
+ * a send window of unconfirmed bytes. So a ring is always emptied promptly, and a slow client delays no other.
  */
 import type { Socket } from 'node:net';
 import { Countdown } from '../../../rings/countdown.js';
@@ -48,7 +48,7 @@ export const PAYLOAD_MAX = 64 * 1024;
 
 export interface Handover {
   readonly socket: Socket;
-  /** The size of one read. The acceptor confirms input in such steps, and the window is two of them. */
+  /** The size of one read. The acceptor confirms input in such steps, and the send window is two of them. */
   readonly readBytes: number;
   /** `settings` is left out if they are those of the last handshake. */
   readonly tls?: { readonly settings: TlsSettings | undefined; readonly limitMs: number };

@@ -84,17 +84,17 @@ export class ServedSocket {
   #received(bytes: Uint8Array, length: number): void {
     this.#shared.send(DATA, this.#id, bytes, length);
     this.#input += length;
-    if (this.#isWindowFull) this.#socket.pause();
+    if (this.#isSendWindowFull) this.#socket.pause();
   }
 
-  get #isWindowFull(): boolean {
+  get #isSendWindowFull(): boolean {
     return this.#input >= 2 * this.#readBytes;
   }
 
   confirm(bytes: number): void {
-    const wasFull = this.#isWindowFull;
+    const wasFull = this.#isSendWindowFull;
     this.#input -= bytes;
-    if (wasFull && !this.#isWindowFull) this.#socket.resume();
+    if (wasFull && !this.#isSendWindowFull) this.#socket.resume();
   }
 
   write(from: Uint8Array, start: number, length: number): void {

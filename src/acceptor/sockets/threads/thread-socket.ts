@@ -23,7 +23,7 @@ import {
 } from './records.js';
 
 /** From this many unconfirmed bytes on, they count as buffered. A confirmation is then certain to be due. */
-const OUTPUT_WINDOW = 2 * CONFIRM_OUTPUT_BYTES;
+const SEND_WINDOW_BYTES = 2 * CONFIRM_OUTPUT_BYTES;
 /** A socket that is destroyed with nothing buffered has this long to write what counted as sent. */
 const LINGER_MS = 10_000;
 
@@ -66,7 +66,7 @@ export class ThreadSocket extends EventEmitter implements ClientSocket {
   #uncopied = 0;
   /** Input that has been passed on but not confirmed. */
   #consumed = 0;
-  /** Input that has arrived while the socket was paused. The thread's window limits it. */
+  /** Input that has arrived while the socket was paused. The thread's send window limits it. */
   readonly #waiting: (Buffer | typeof END)[] = [];
   #isPaused = true;
   #isEnded = false;
@@ -96,7 +96,7 @@ export class ThreadSocket extends EventEmitter implements ClientSocket {
   }
 
   get writableNeedDrain(): boolean {
-    return this.#unconfirmed >= OUTPUT_WINDOW || this.#uncopied !== 0;
+    return this.#unconfirmed >= SEND_WINDOW_BYTES || this.#uncopied !== 0;
   }
 
   write(bytes: Uint8Array, taken?: () => void): boolean {

@@ -10,10 +10,10 @@ import type { Links } from './routes.js';
 import { Sender } from './sender.js';
 
 /** Limits of the requests that have started and not ended. */
-const WINDOW_REQUESTS = 16_384;
-const WINDOW_BYTES = 64 * 1024 ** 2;
+const IN_FLIGHT_MAX = 16_384;
+const IN_FLIGHT_BYTES_MAX = 64 * 1024 ** 2;
 /** A warm-up by requests is not paced, so it would fill the deep pipelines of an open loop. */
-const WARMUP_WINDOW = 256;
+const WARMUP_IN_FLIGHT_MAX = 256;
 
 /** A part of the trace: the warm-up by requests, or the run. */
 export interface Stage {
@@ -35,13 +35,13 @@ export class Replay {
   readonly #sender: Sender;
   #stage: Stage = { from: 0, to: 0, requests: 0, isWarmup: true };
   #left = 0;
-  #window = 0;
+  #inFlightLimit = 0;
   /** The recorded time of the last request that has started, and when it was due. */
   #lastTime: number | undefined;
   #lastDue = 0;
   #nextDue = Number.POSITIVE_INFINITY;
   #isFull = false;
-  /** When the window last ceased to be full. Waiting for that is the server's doing, and no lateness. */
+  /** When the requests in flight last fell below their limit. Waiting for that is the server's doing, and no lateness. */
   #roomSince = 0;
   #isAborted = false;
 
@@ -61,7 +61,7 @@ export class Replay {
     const { connections, pipeline } = this.#plan;
     this.#stage = stage;
     this.#left = stage.requests;
-    this.#window = Math.min(connections * pipeline, stage.isWarmup ? WARMUP_WINDOW : WINDOW_REQUESTS);
+    this.#inFlightLimit = Math.min(connections * pipeline, stage.isWarmup ? WARMUP_IN_FLIGHT_MAX : IN_FLIGHT_MAX);
     this.#isFull = false;
     this.#roomSince = 0;
   }
@@ -92,7 +92,7 @@ export class Replay {
   }
 
   #hasRoom(): boolean {
-    return this.#sender.outstanding < this.#window && this.#sender.weight < WINDOW_BYTES;
+    return this.#sender.outstanding < this.#inFlightLimit && this.#sender.weight < IN_FLIGHT_BYTES_MAX;
   }
 
   #startNext(now: number): boolean {

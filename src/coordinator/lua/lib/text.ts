@@ -3,7 +3,7 @@ import { STRING_BYTES } from '../runtime/errors.js';
 import { allocate, step } from '../runtime/meter.js';
 
 /** `indexOf` cannot be interrupted, so it gets at most this many positions and bytes of the needle at once. */
-const WINDOW = 4096;
+const CHUNK_BYTES = 4096;
 const PREFIX = 16;
 
 /** Charges a header only: V8 shares the bytes of a substring, and keeps all strings of one byte ready. */
@@ -23,11 +23,11 @@ export function untilZero(text: string): string {
 export function search(text: string, needle: string, start: number): number {
   const prefix = needle.length > PREFIX ? needle.slice(0, PREFIX) : needle;
   for (let at = start; at + needle.length <= text.length; ) {
-    const end = Math.min(at + WINDOW + prefix.length, text.length);
+    const end = Math.min(at + CHUNK_BYTES + prefix.length, text.length);
     const found = (end < text.length ? text.slice(0, end) : text).indexOf(prefix, at);
     step(2 + (((found < 0 ? end : found) - at) >> 3));
     if (found >= 0 && (needle.length <= PREFIX || occursAt(text, needle, found))) return found;
-    at = (found < 0 ? at + WINDOW : found) + 1;
+    at = (found < 0 ? at + CHUNK_BYTES : found) + 1;
   }
   return -1;
 }

@@ -1,8 +1,8 @@
 /** Keeps several chunks on their way. For one caller at a time. Once a chunk has failed, every call rejects. */
-import { FlowWindow } from '../../../base/flow-window.js';
+import { SendWindow } from '../../../base/send-window.js';
 
 export class Pipeline {
-  readonly #window = new FlowWindow();
+  readonly #sendWindow = new SendWindow();
   readonly #elapsed: () => number;
   /** None of them rejects. */
   readonly #running = new Set<Promise<void>>();
@@ -13,19 +13,19 @@ export class Pipeline {
   }
 
   get bytes(): number {
-    return this.#window.bytes;
+    return this.#sendWindow.bytes;
   }
 
   /** Resolves once there was room, and `send` has been called. */
   async add(bytes: number, send: () => Promise<void>): Promise<void> {
-    await this.#until(() => this.#window.hasRoom);
-    const flight = this.#window.send(bytes, this.#elapsed());
+    await this.#until(() => this.#sendWindow.hasRoom);
+    const flight = this.#sendWindow.send(bytes, this.#elapsed());
     const running: Promise<void> = send()
       .catch((error: Error) => {
         this.#failure ??= error;
       })
       .then(() => {
-        this.#window.confirm(flight, this.#elapsed());
+        this.#sendWindow.confirm(flight, this.#elapsed());
         this.#running.delete(running);
       });
     this.#running.add(running);

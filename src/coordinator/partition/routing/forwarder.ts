@@ -2,7 +2,7 @@
  * Sends the requests that the framer has set aside for other groups (engine/wire/forward.ts) over the shared relays, and
  * passes their replies to their exchanges.
  *
- * Forwarded replies are copies, which occupy memory until the client reads them. So a client has a window of requests
+ * Forwarded replies are copies, which occupy memory until the client reads them. So a client has a limit on requests
  * in flight, which follows the size of its replies.
  *
  * Next: relays.ts chooses the relay.ts that sends each bundle. Replies return to `deliver`, and go through
@@ -14,7 +14,7 @@ import type { Exchange, Part } from '../../../acceptor/connection/exchange.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { Forwarding } from '../../../acceptor/turn/forwarding.js';
 import { SHARDS_MAX } from '../../../engine/layout/placement.js';
-import { BUNDLE_COUNT, BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_WINDOW } from '../../../engine/layout/routes.js';
+import { BUNDLE_COUNT, BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_FORWARD_LIMIT } from '../../../engine/layout/routes.js';
 import { bufferOver } from '../../../shards/wasm/buffer-over.js';
 import { copyOf } from '../../../shards/wasm/copy.js';
 import { Bundle, type BundleHost } from './bundle.js';
@@ -58,9 +58,9 @@ export class MemcachedBundle extends Bundle {
   }
 }
 
-const WINDOW_MAX = 2048;
-/** Roughly the bytes of replies that a window should bring. */
-const WINDOW_BYTES = 4 * 1024 ** 2;
+const FORWARD_LIMIT_MAX = 2048;
+/** Roughly the bytes of replies that a client's requests in flight should bring. */
+const IN_FLIGHT_REPLY_BYTES = 4 * 1024 ** 2;
 /** A client is closed if its replies are so much larger than expected that this many bytes wait for it. */
 const BUFFERED_MAX = 1024 ** 3;
 
@@ -79,9 +79,9 @@ export class Forwarder implements Forwarding, BundleHost {
     this.#memory = bufferOver(bytes);
   }
 
-  prepare({ forwardWindow, forwarded }: Connection): void {
-    const at = (this.#table.address + ROUTES_WINDOW) >>> 2;
-    this.#server.acceptor.engine.unsigned[at] = Math.max(forwardWindow - forwarded, 1);
+  prepare({ forwardLimit, forwarded }: Connection): void {
+    const at = (this.#table.address + ROUTES_FORWARD_LIMIT) >>> 2;
+    this.#server.acceptor.engine.unsigned[at] = Math.max(forwardLimit - forwarded, 1);
   }
 
   take(connection: Connection): number {
@@ -94,8 +94,8 @@ export class Forwarder implements Forwarding, BundleHost {
       connection.forwarded += bundle.count;
       this.#relays.shared(group, connection).send(bundle);
     }
-    if (bundles !== 0 && connection.forwarded >= connection.forwardWindow) {
-      connection.forwardWindow = Math.min(2 * connection.forwardWindow, WINDOW_MAX);
+    if (bundles !== 0 && connection.forwarded >= connection.forwardLimit) {
+      connection.forwardLimit = Math.min(2 * connection.forwardLimit, FORWARD_LIMIT_MAX);
       holdForReplies(connection);
     }
     return bundles;
@@ -124,8 +124,8 @@ export class Forwarder implements Forwarding, BundleHost {
     const isLast = bundle.isDone && count !== 0;
     if (bundle instanceof MemcachedBundle && bundle.failure !== undefined)
       exchange.failure = memcachedError(Buffer.from(`-${bundle.failure}\r\n`));
-    if (isLast && bundle.replyBytes * sender.forwardWindow > WINDOW_BYTES * bundle.count)
-      sender.forwardWindow = Math.ceil((WINDOW_BYTES * bundle.count) / bundle.replyBytes);
+    if (isLast && bundle.replyBytes * sender.forwardLimit > IN_FLIGHT_REPLY_BYTES * bundle.count)
+      sender.forwardLimit = Math.ceil((IN_FLIGHT_REPLY_BYTES * bundle.count) / bundle.replyBytes);
     if (part.isOwn === true && sender.heldBytes + sender.output.buffered > BUFFERED_MAX) sender.socket.destroy();
     sender.forwarded -= count;
     if (sender.forwarded === 0) this.#relays.noteAnswered(sender);

@@ -9,7 +9,7 @@ import { atOnce, type Steps } from '../../../acceptor/scheduling/slices.js';
 import { runWork } from '../../../acceptor/scheduling/work.js';
 import type { LongLock } from '../../../acceptor/turn/long-locks.js';
 import { ShardSet } from '../../../base/shard-set.js';
-import type { UnitsNext, WindowNews } from '../../../rings/messages/consensus.js';
+import type { ReservationNews, UnitsNext } from '../../../rings/messages/consensus.js';
 import type { RunLasts } from '../../../rings/messages/leader-run.js';
 import { UNCONFIRMED } from '../../../rings/messages/log-entry.js';
 import { Failure } from '../../../rings/messages/value.js';
@@ -150,7 +150,7 @@ export class LoggedUnits {
     this.#busy = undefined;
   }
 
-  takeWindow(news: WindowNews): void {
+  takeReservation(news: ReservationNews): void {
     this.#dryRuns.take(news);
   }
 

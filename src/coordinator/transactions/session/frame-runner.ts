@@ -1,5 +1,5 @@
 /**
- * Runs the frames of a transaction. A step takes a window of them, and copies each to the shard that it hints at
+ * Runs the frames of a transaction. A step takes several of them, and copies each to the shard that it hints at
  * (engine/layout/queue.ts). A shard that meets a frame of another shard stops and names that shard. A frame that needs
  * more is decoded and takes the general path.
  *
@@ -29,7 +29,7 @@ import type { OpenCall } from './open-call.js';
 import { PER_STEP } from './routes.js';
 import { COPY_STEP, SHORT_MAX, writeShortFrame } from './write-frame.js';
 
-const WINDOW_FRAMES = 16;
+const FRAMES_PER_STEP = 16;
 
 export class FrameRunner {
   readonly #call: OpenCall;
@@ -50,7 +50,7 @@ export class FrameRunner {
   }
 
   step(source: MemoryViews, start: number, end: number, sink: ReplySink): number {
-    const at = this.#steps === undefined ? this.#runWindow(source, start, end, sink) : start;
+    const at = this.#steps === undefined ? this.#runChunk(source, start, end, sink) : start;
     if (this.#steps?.next().done !== true) return at;
     this.#steps = undefined;
     this.#call.reply.moveTo(sink);
@@ -58,8 +58,8 @@ export class FrameRunner {
     return at + frameSize(source, at);
   }
 
-  #runWindow(source: MemoryViews, start: number, end: number, sink: ReplySink): number {
-    const last = windowEnd(source, start, end);
+  #runChunk(source: MemoryViews, start: number, end: number, sink: ReplySink): number {
+    const last = chunkEnd(source, start, end);
     if (last === start) this.#steps = this.#runDecoded(source, start);
     let at = start;
     while (at < last && this.#steps === undefined) at = this.#runAlike(source, at, endOfHint(source, at, last), sink);
@@ -128,9 +128,9 @@ export class FrameRunner {
   }
 }
 
-function windowEnd(source: MemoryViews, start: number, end: number): number {
+function chunkEnd(source: MemoryViews, start: number, end: number): number {
   let at = start;
-  for (let frames = 0; frames < WINDOW_FRAMES && at < end; frames++) {
+  for (let frames = 0; frames < FRAMES_PER_STEP && at < end; frames++) {
     const next = at + frameSize(source, at);
     if (next - start > SHORT_MAX) break;
     at = next;

@@ -25,7 +25,7 @@ import { ANDOR, DIFF, DIFF1, invertBytes, mergeBytes, mergeOnce, ONE } from "./o
 /** What looking up a source costs, in bytes of a slice. */
 const LOOKUP_COST: i32 = 1024;
 /** Bytes of another shard that are merged at a time, in SCRATCH_LIST. */
-const WINDOW: u32 = 32 * 1024;
+const CHUNK_BYTES: u32 = 32 * 1024;
 
 /** Two passes over the sources: the first measures them, the second merges each into the result. */
 @unmanaged
@@ -207,7 +207,7 @@ function removeDestination(): void {
   integer(0);
 }
 
-/** Merges the next window of the current source. Returns the bytes written. */
+/** Merges the next chunk of the current source. Returns the bytes written. */
 function mergeSome(job: BitopJob, source: Located): u32 {
   const offset = job.bytesDone;
   if (offset == 0) job.sourceLength = source.length;
@@ -218,7 +218,7 @@ function mergeSome(job: BitopJob, source: Located): u32 {
   const operation = operatorOf(job);
   // Padding changes the result only in AND.
   const end = job.source == 0 || operation == AND ? job.length : source.length;
-  const bytes = min(end - offset, WINDOW);
+  const bytes = min(end - offset, CHUNK_BYTES);
   const have = source.length > offset ? min(source.length - offset, bytes) : 0;
   const to = blobData(job.result) + offset;
   const from = have == 0 ? 0 : locatedString(source) + offset;

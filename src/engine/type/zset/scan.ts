@@ -1,9 +1,9 @@
 /**
- * ZSCAN. As in value/scan.ts, a call returns the members whose hashes lie in a window, and the cursor is the next hash.
+ * ZSCAN. As in value/scan.ts, a call returns the members whose hashes lie in a range, and the cursor is the next hash.
  * So a change of score neither hides a member nor repeats it.
  *
  * An entry of the index leads to the run of members with its score, which are hashed to find the right one. If runs are
- * long, a call instead sweeps the whole set once, and widens its window to make that worthwhile.
+ * long, a call instead sweeps the whole set once, and widens that range to make that worthwhile.
  *
  * A set that is one long run is scanned by anchors (scan-anchor.ts). If the anchor goes or a second score appears, the
  * scan starts again by hash, which repeats members but misses none.
@@ -50,7 +50,7 @@ const REPLYING: u8 = 3;
 class ScanJob extends AnchoredJob {
   /** Visits that the runs seen by PLANNING would take. */
   planned: u64;
-  /** The window as ranks in the index, and the next of them. */
+  /** The hash range as ranks in the index, and the next of them. */
   firstEntry: u32;
   endEntry: u32;
   entry: u32;
@@ -85,19 +85,19 @@ export function zscan(): void {
     job.phase = PLANNING;
     job.pageEnd = zsetSize(zset);
     job.sweeps = isWhole;
-    if (!isWhole) openWindow(job, hashIndexOf(zset), hasAnchor(cursor) ? 0 : firstOf(cursor));
+    if (!isWhole) openHashRange(job, hashIndexOf(zset), hasAnchor(cursor) ? 0 : firstOf(cursor));
   }
   tryAtOnce(job);
 }
 
-function openWindow(job: ScanJob, index: Tree, lowHash: u32): void {
+function openHashRange(job: ScanJob, index: Tree, lowHash: u32): void {
   job.lowHash = lowHash;
   job.entry = job.firstEntry = seekHash(index, lowHash);
-  endWindow(job, index, job.count);
+  endHashRange(job, index, job.count);
 }
 
-/** Ends the window after `entries` entries, and all others with the hash of the last one. */
-function endWindow(job: ScanJob, index: Tree, entries: u32): void {
+/** Ends the hash range after `entries` entries, and all others with the hash of the last one. */
+function endHashRange(job: ScanJob, index: Tree, entries: u32): void {
   const isLast = entries >= index.count - job.firstEntry;
   job.highHash = isLast ? u32.MAX_VALUE : indexedHash(placeOfRank(index, job.firstEntry + entries - 1));
   job.cursor = pair(job.highHash + 1, 0);
@@ -112,8 +112,8 @@ function stepScan(job: ScanJob): bool {
   if (job.phase < COUNTING) {
     if (!(job.phase == ANCHORING ? findPage(job, zset) : planSome(job, zset))) return false;
     const mustCount = job.patternOffset != 0 || hasStaleEntries(zset);
-    const hasWindow = job.endEntry != 0;
-    if (!mustCount) job.matches = hasWindow ? job.endEntry - job.firstEntry : job.pageEnd - job.pageStart;
+    const hasHashRange = job.endEntry != 0;
+    if (!mustCount) job.matches = hasHashRange ? job.endEntry - job.firstEntry : job.pageEnd - job.pageStart;
     beginPass(job, mustCount ? COUNTING : REPLYING);
   }
   if (job.phase == COUNTING) {
@@ -131,7 +131,7 @@ function planSome(job: ScanJob, zset: TreeValue): bool {
     openRun(job, zset);
     job.planned += SEARCH_VISITS + job.endRank - job.rank;
     job.sweeps = job.planned > min<u64>(RUN_MAX * entries, zsetSize(zset));
-    if (job.sweeps) endWindow(job, hashIndexOf(zset), max(entries, zsetSize(zset) / SWEEPS_MAX + 1));
+    if (job.sweeps) endHashRange(job, hashIndexOf(zset), max(entries, zsetSize(zset) / SWEEPS_MAX + 1));
   }
   return true;
 }

@@ -163,7 +163,7 @@ describe('data in flight to a node', () => {
     expect(appendsTo('b', drive(group).sent)).toHaveLength(3);
   });
 
-  it('is probed with an empty append even if the window is full', () => {
+  it('is probed with an empty append even if the send window is full', () => {
     const group = leaderOfThree({ maxInflightMessages: 1, maxMessageBytes: 1 });
     group.node.propose([bytes(1), bytes(1)]);
     drive(group);
@@ -200,7 +200,7 @@ describe('data in flight to a node', () => {
 describe('a node that lacks much of the log', () => {
   const PIECE = 256 * 1024;
 
-  it('gets a window that starts small and doubles', () => {
+  it('gets a send window that starts small and doubles', () => {
     const group = leaderOfThree();
     const { node } = group;
     for (let i = 0; i < 40; i++) {

@@ -28,14 +28,14 @@ describe('the progress of a node', () => {
     expect([peer.state, peer.next]).toEqual(['probe', 10]);
   });
 
-  it('frees its window on each reply, and ignores stale replies', () => {
+  it('frees its send window on each reply, and ignores stale replies', () => {
     const peer = new Progress('b', 1, 0);
     peer.becomeReplicate();
-    peer.window.add(3, 30);
-    peer.window.add(5, 20);
+    peer.inFlight.add(3, 30);
+    peer.inFlight.add(5, 20);
     peer.next = 6;
     expect(peer.accept(4)).toBe(true);
-    expect([peer.window.count, peer.window.bytes]).toEqual([1, 20]);
+    expect([peer.inFlight.count, peer.inFlight.bytes]).toEqual([1, 20]);
     expect(peer.accept(2)).toBe(false);
     expect([peer.match, peer.next]).toEqual([4, 6]);
   });

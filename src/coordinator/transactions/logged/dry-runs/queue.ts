@@ -3,7 +3,7 @@
  *
  * The scripts and transactions that wait for a dry run, and the one entry that is in flight. A run's entry counts only
  * as the successor of the last entry that the run has seen, its *base*. A run first assumes that nobody else writes. If
- * another entry takes its place, its requests run again, and later runs ask the leader for a *window*, in which it
+ * another entry takes its place, its requests run again, and later runs ask the leader for a *log reservation*, in which it
  * appends nothing else, until they find the log quiet again.
  *
  * Next: dry-run.ts, which calls `ended`. That posts the entry to consensus/propose/dry-runs.ts, with `tell` in
@@ -14,7 +14,7 @@
 import type { Replication } from '../../../../acceptor/replication/replication.js';
 import type { Work } from '../../../../acceptor/scheduling/work.js';
 import { debugAssert } from '../../../../base/assert.js';
-import type { WindowNews } from '../../../../rings/messages/consensus.js';
+import type { ReservationNews } from '../../../../rings/messages/consensus.js';
 import { Failure } from '../../../../rings/messages/value.js';
 import { WRITES_SEGMENTS } from '../../../../rings/messages/writes-entry.js';
 import type { MemoryViews } from '../../../../shards/wasm/copy.js';
@@ -55,8 +55,8 @@ export class DryRunQueue implements DryRunOwner {
    * has decided it, and given the end of the log back.
    */
   #tailAfter: number | undefined;
-  #window: 'none' | 'asked' | 'granted' = 'none';
-  /** Other entries have come between the last runs, so the next one asks for a window. */
+  #reservation: 'none' | 'asked' | 'granted' = 'none';
+  /** Other entries have come between the last runs, so the next one asks for a reservation. */
   #isContended = false;
   /** The index of this queue's last entry that has been applied. */
   #lastIndex = 0;
@@ -76,7 +76,7 @@ export class DryRunQueue implements DryRunOwner {
   }
 
   get isIdle(): boolean {
-    return this.#state === 'idle' && this.#window === 'none' && this.waiting.length === 0;
+    return this.#state === 'idle' && this.#reservation === 'none' && this.waiting.length === 0;
   }
 
   /** Whether later requests wait for the queued units. */
@@ -128,7 +128,7 @@ export class DryRunQueue implements DryRunOwner {
   /** Runs as many of the scripts as a single node can commit at once. Undefined if it cannot do that now. */
   runBurst(requests: readonly ScriptRequest[], keys: UpcomingKeys): DirectBurst | undefined {
     const log = this.#log;
-    if (this.#state !== 'idle' || this.#window !== 'none' || log.lane.proposals.hasUnsettled()) return undefined;
+    if (this.#state !== 'idle' || this.#reservation !== 'none' || log.lane.proposals.hasUnsettled()) return undefined;
     const burst = new DirectBurst(this, log.lane.end, requests, keys);
     if (!this.server.units.tryNow(burst)) return undefined;
     if (burst.isLogged) this.#noteEntry(burst.ms * 1000);
@@ -157,7 +157,7 @@ export class DryRunQueue implements DryRunOwner {
   }
 
   /**
-   * Starts the next run if nothing is in its way, or asks for the window that it needs, or gives an unneeded window
+   * Starts the next run if nothing is in its way, or asks for the reservation that it needs, or gives an unneeded reservation
    * back.
    */
   #advance(): void {
@@ -166,10 +166,10 @@ export class DryRunQueue implements DryRunOwner {
     if (this.#state === 'running' || this.#draft?.wakes === true || this.#tailAfter !== undefined) return;
     if (first === undefined || this.#state === 'serving') {
       if (this.#state !== 'proposed') this.#release();
-    } else if (this.#window === 'none' && (this.#isContended || first.isLong)) {
-      this.#window = 'asked';
-      this.#log.tell({ type: 'window', action: 'ask' });
-    } else if (this.#state === 'idle' && this.#window !== 'asked') {
+    } else if (this.#reservation === 'none' && (this.#isContended || first.isLong)) {
+      this.#reservation = 'asked';
+      this.#log.tell({ type: 'reservation', action: 'ask' });
+    } else if (this.#state === 'idle' && this.#reservation !== 'asked') {
       this.#run();
     }
   }
@@ -177,7 +177,7 @@ export class DryRunQueue implements DryRunOwner {
   #run(): void {
     const { dispatcher, units } = this.server;
     // Earlier writes go first. No later ones can be added meanwhile.
-    if (dispatcher.order.isUnplaced(this) && this.#window === 'none' && this.#log.lane.proposals.hasUnsettled()) {
+    if (dispatcher.order.isUnplaced(this) && this.#reservation === 'none' && this.#log.lane.proposals.hasUnsettled()) {
       this.#schedule();
       return;
     }
@@ -187,19 +187,19 @@ export class DryRunQueue implements DryRunOwner {
   }
 
   #release(): void {
-    if (this.#window !== 'granted') return;
-    this.#window = 'none';
-    this.#log.tell({ type: 'window', action: 'release' });
+    if (this.#reservation !== 'granted') return;
+    this.#reservation = 'none';
+    this.#log.tell({ type: 'reservation', action: 'release' });
   }
 
   /**
-   * Renews the window while a script thread runs the first request, and refuses those behind it with BUSY like all
+   * Renews the reservation while a script thread runs the first request, and refuses those behind it with BUSY like all
    * others. Returns the function that ends this.
    */
   whileLong(): () => void {
     const { config, dispatcher } = this.server;
     const timer = setInterval(() => {
-      this.#log.tell({ type: 'window', action: 'renew' });
+      this.#log.tell({ type: 'reservation', action: 'renew' });
       const { busy, busyError } = dispatcher.longLocks;
       if (busy.isEmpty) return;
       refuse(this.waiting.splice(1), busyError);
@@ -217,8 +217,8 @@ export class DryRunQueue implements DryRunOwner {
       this.#draft = draft;
       this.#draftSequence = this.entries.sequenceOf(entry);
       if (this.#log.lane.end.tail !== undefined) this.#tailAfter = draft.mark.index - 1;
-      this.#window = 'none';
-      this.#log.tell({ type: 'window', action: 'propose', data: this.entries.detach(entry) });
+      this.#reservation = 'none';
+      this.#log.tell({ type: 'reservation', action: 'propose', data: this.entries.detach(entry) });
       this.#log.lane.entries++;
     } else if (draft !== undefined && outcomes !== undefined) {
       this.#release();
@@ -228,14 +228,14 @@ export class DryRunQueue implements DryRunOwner {
     this.#schedule();
   }
 
-  /** Takes what the consensus thread reports about the window, or about a proposed entry that will not take effect. */
-  take(news: WindowNews): void {
+  /** Takes what the consensus thread reports about the reservation, or about a proposed entry that will not take effect. */
+  take(news: ReservationNews): void {
     if (news.news !== 'refused' && news.base === this.#tailAfter) this.#tailAfter = undefined;
     if (news.news === 'granted') {
-      this.#window = 'granted';
+      this.#reservation = 'granted';
       this.#isContended = news.base !== this.#lastIndex && this.#log.lane.end.tail === undefined;
     } else if (news.news === 'refused') {
-      this.#window = 'none';
+      this.#reservation = 'none';
       refuse(this.waiting.splice(0), news.error);
     } else if (this.#draft?.mark.index === news.base + 1) {
       const requests = this.#draft.requests.map(({ request }) => request);

@@ -2,10 +2,10 @@
  * The leader's side of dry runs on a client's node (transactions/logged/dry-runs/queue.ts).
  *
  * An entry of writes is appended only if the log still ends with its base. A node that keeps losing that race asks for a
- * *window*: the leader appends nothing else until that node's entry has come. Windows only ensure progress. The applier
+ * *log reservation*: the leader appends nothing else until that node's entry has come. Reservations only ensure progress. The applier
  * checks the base again, so a late or lost one does no harm.
  *
- * Next: proposer.ts. The other side is own-window.ts.
+ * Next: proposer.ts. The other side is own-reservation.ts.
  */
 import { readEntryHead } from '../../rings/messages/log-entry.js';
 import { baseOf } from '../../rings/messages/writes-entry.js';
@@ -13,23 +13,23 @@ import type { NodeId } from '../raft/entry.js';
 import type { RaftNode } from '../raft/node.js';
 import type { Proposer } from './proposer.js';
 
-/** A window ends this many ticks after its base is committed, or after its holder has last renewed it. */
+/** A reservation ends this many ticks after its base is committed, or after its holder has last renewed it. */
 const OPEN_TICKS = 4;
-/** After a window that has run out, its holder gets none for this many ticks. A slow node must not stall the group. */
+/** After a reservation that has run out, its holder gets none for this many ticks. A slow node must not stall the group. */
 const PENALTY_TICKS = 12;
-/** Forwarded entries beyond this many bytes are dropped during a window. Their origins send them again. */
+/** Forwarded entries beyond this many bytes are dropped during a reservation. Their origins send them again. */
 const HELD_BYTES_MAX = 16 * 1024 ** 2;
 /** How far a follower's clock may be ahead of the leader's. */
 const AHEAD_MAX_MS = 1000;
 
-export type WindowRequest = 'ask' | 'renew' | 'release';
+export type ReservationRequest = 'ask' | 'renew' | 'release';
 
-export interface WindowsParts {
+export interface ReservationsParts {
   readonly raft: RaftNode;
   readonly proposer: Proposer;
   /** Tells a node that the log will end with `base` until its entry comes. */
   readonly grant: (to: NodeId, base: number) => void;
-  /** Takes a follower's entries again, which have waited for the end of a window. */
+  /** Takes a follower's entries again, which have waited for the end of a reservation. */
   readonly resume: (from: NodeId, data: readonly Uint8Array[]) => void;
 }
 
@@ -39,10 +39,10 @@ interface Open {
   until: number;
 }
 
-export class Windows {
+export class Reservations {
   readonly #id: NodeId;
   readonly #tickMs: number;
-  readonly #parts: WindowsParts;
+  readonly #parts: ReservationsParts;
   /** In order of arrival. */
   readonly #asking = new Set<NodeId>();
   readonly #penalties = new Map<NodeId, number>();
@@ -51,7 +51,7 @@ export class Windows {
   #held: (readonly [from: NodeId, data: readonly Uint8Array[]])[] = [];
   #heldBytes = 0;
 
-  constructor({ id, tickMs }: { readonly id: NodeId; readonly tickMs: number }, parts: WindowsParts) {
+  constructor({ id, tickMs }: { readonly id: NodeId; readonly tickMs: number }, parts: ReservationsParts) {
     this.#id = id;
     this.#tickMs = tickMs;
     this.#parts = parts;
@@ -66,8 +66,8 @@ export class Windows {
     return this.#open === undefined && this.#asking.size === 0;
   }
 
-  /** `base` names the window that is renewed or released. */
-  request(from: NodeId, request: WindowRequest, base: number, now: number): void {
+  /** `base` names the reservation that is renewed or released. */
+  request(from: NodeId, request: ReservationRequest, base: number, now: number): void {
     if (!this.#leads()) return;
     const open = this.#open?.holder === from ? this.#open : undefined;
     if (request === 'ask') {
@@ -104,7 +104,7 @@ export class Windows {
     return from === this.#id || (age > -AHEAD_MAX_MS && (isHolder || age <= this.#tickMs / 2));
   }
 
-  /** Returns false if no window is open, so that the entries may be appended now. */
+  /** Returns false if no reservation is open, so that the entries may be appended now. */
   hold(from: NodeId, data: readonly Uint8Array[]): boolean {
     if (!this.#leads() || this.#open === undefined) return false;
     if (this.#heldBytes < HELD_BYTES_MAX) this.#held.push([from, data]);
@@ -112,7 +112,7 @@ export class Windows {
     return true;
   }
 
-  /** Ends a window whose holder is silent. Call before proposing in a round. */
+  /** Ends a reservation whose holder is silent. Call before proposing in a round. */
   review(now: number): void {
     const open = this.#open;
     if (open === undefined || !this.#leads()) return;
@@ -123,7 +123,7 @@ export class Windows {
     this.#close();
   }
 
-  /** Opens the next window. Call after proposing, so that plain writes get a turn between two windows. */
+  /** Opens the next reservation. Call after proposing, so that plain writes get a turn between two reservations. */
   grantNext(now: number): void {
     const { raft, grant } = this.#parts;
     if (this.#asking.size === 0 || !this.#leads() || this.#open !== undefined) return;
@@ -138,7 +138,7 @@ export class Windows {
     }
   }
 
-  /** Windows end with their term. */
+  /** Reservations end with their term. */
   #leads(): boolean {
     const { raft } = this.#parts;
     const term = raft.role === 'leader' ? raft.term : 0;

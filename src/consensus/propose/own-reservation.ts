@@ -1,26 +1,26 @@
 /**
- * This node's side of dry runs: gets windows for the acceptor, passes its entry of writes to the leader, and reports what
+ * This node's side of dry runs: gets reservations for the acceptor, passes its entry of writes to the leader, and reports what
  * has become of that. One entry is in flight at a time. The entry after its base decides it, so it may be sent any number
  * of times.
  *
- * Next: `offer` in windows.ts on the leader, through dry-runs.ts. Reports go back to `take` in
+ * Next: `offer` in reservations.ts on the leader, through dry-runs.ts. Reports go back to `take` in
  * transactions/logged/dry-runs/queue.ts.
  */
-import type { FromConsensus, WindowAction } from '../../rings/messages/consensus.js';
+import type { FromConsensus, ReservationAction } from '../../rings/messages/consensus.js';
 import { UNCONFIRMED } from '../../rings/messages/log-entry.js';
 import { baseOf } from '../../rings/messages/writes-entry.js';
 import type { NodeId } from '../raft/entry.js';
-import type { WindowRequest } from './windows.js';
+import type { ReservationRequest } from './reservations.js';
 
 /** An entry is sent again after this long, and after this much more for each MiB. */
 const RESEND_MS = 250;
 const MIB = 1024 ** 2;
 
-export interface OwnWindowParts {
+export interface OwnReservationParts {
   readonly post: (message: FromConsensus) => void;
   /** These two go to the leader, which may be this node. They return false if that is not possible now. */
   readonly offer: (leader: NodeId, data: Uint8Array) => boolean;
-  readonly request: (leader: NodeId, request: WindowRequest, base: number) => boolean;
+  readonly request: (leader: NodeId, request: ReservationRequest, base: number) => boolean;
 }
 
 /** Something that has yet to be answered. Times are on the monotonic clock. */
@@ -36,16 +36,16 @@ interface Flight extends Outstanding {
   isSent: boolean;
 }
 
-export class OwnWindow {
-  readonly #parts: OwnWindowParts;
+export class OwnReservation {
+  readonly #parts: OwnReservationParts;
   #flight: Flight | undefined;
   #wish: Outstanding | undefined;
-  /** The base of the granted window, and whether the acceptor knows of it. */
+  /** The base of the granted reservation, and whether the acceptor knows of it. */
   #granted: number | undefined;
   #isAnnounced = false;
   #leader: NodeId | '' = '';
 
-  constructor(parts: OwnWindowParts) {
+  constructor(parts: OwnReservationParts) {
     this.#parts = parts;
   }
 
@@ -53,7 +53,7 @@ export class OwnWindow {
     return this.#flight === undefined && this.#wish === undefined && this.#granted === undefined;
   }
 
-  take(message: WindowAction, now: number): void {
+  take(message: ReservationAction, now: number): void {
     if (message.action === 'ask') {
       this.#wish ??= { since: now, dueAt: now };
       return;
@@ -67,14 +67,14 @@ export class OwnWindow {
     if (message.action !== 'renew' && this.#isAnnounced) this.#forgetGrant();
   }
 
-  /** The leader has opened a window. */
+  /** The leader has opened a reservation. */
   grant(base: number): void {
     if (this.#isAnnounced) return;
     if (this.#wish !== undefined) this.#granted = base;
     else this.#request('release', base);
   }
 
-  /** Call in every round. The entry goes first, or it would be taken for the end of the next window. */
+  /** Call in every round. The entry goes first, or it would be taken for the end of the next reservation. */
   pass(now: number, leader: NodeId | ''): void {
     const flight = this.#flight;
     this.#leader = leader;
@@ -100,13 +100,13 @@ export class OwnWindow {
   settle(applied: number): void {
     const { post } = this.#parts;
     if (this.#flight !== undefined && applied > this.#flight.base) {
-      post({ type: 'window', news: 'decided', base: this.#flight.base });
+      post({ type: 'reservation', news: 'decided', base: this.#flight.base });
       this.#flight = undefined;
     }
     if (this.#granted === undefined || this.#isAnnounced || applied < this.#granted) return;
     this.#wish = undefined;
     this.#isAnnounced = true;
-    post({ type: 'window', news: 'granted', base: this.#granted });
+    post({ type: 'reservation', news: 'granted', base: this.#granted });
   }
 
   /** Gives up what has waited since before `before`. `reason` starts the error for that which is certainly not done. */
@@ -120,7 +120,7 @@ export class OwnWindow {
       this.#request('release', this.#granted);
       this.#forgetGrant();
     }
-    this.#parts.post({ type: 'window', news: 'refused', error: `${reason()}: the write was not done` });
+    this.#parts.post({ type: 'reservation', news: 'refused', error: `${reason()}: the write was not done` });
   }
 
   /** Like `expire`, for all that has not been sent. */
@@ -137,10 +137,10 @@ export class OwnWindow {
 
   #fail({ base }: Flight, error: string): void {
     this.#flight = undefined;
-    this.#parts.post({ type: 'window', news: 'failed', base, error });
+    this.#parts.post({ type: 'reservation', news: 'failed', base, error });
   }
 
-  #request(request: WindowRequest, base: number): boolean {
+  #request(request: ReservationRequest, base: number): boolean {
     return this.#leader !== '' && this.#parts.request(this.#leader, request, base);
   }
 

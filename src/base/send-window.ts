@@ -3,8 +3,8 @@
  * twice as long as one alone. So a long link is filled, and no long queue forms before a slow link or receiver.
  */
 
-export const WINDOW_CHUNKS_MAX = 64;
-const WINDOW_BYTES_MAX = 16 * 1024 ** 2;
+export const SEND_WINDOW_CHUNKS_MAX = 64;
+const SEND_WINDOW_BYTES_MAX = 16 * 1024 ** 2;
 
 export interface Flight {
   readonly bytes: number;
@@ -13,7 +13,7 @@ export interface Flight {
   readonly behind: number;
 }
 
-export class FlowWindow {
+export class SendWindow {
   #limit = 1;
   #count = 0;
   /** How long a chunk takes that meets no queue. */
@@ -22,7 +22,7 @@ export class FlowWindow {
   bytes = 0;
 
   get hasRoom(): boolean {
-    return this.#count < this.#limit && this.bytes < WINDOW_BYTES_MAX;
+    return this.#count < this.#limit && this.bytes < SEND_WINDOW_BYTES_MAX;
   }
 
   send(bytes: number, now: number): Flight {
@@ -37,7 +37,7 @@ export class FlowWindow {
     // A limit that is not being used has not been tested, and does not grow.
     const isUsed = 2 * Math.max(this.#count, behind + 1) >= this.#limit;
     if (ms > 2 * this.#leastMs) this.#limit = Math.max(1, this.#limit - 0.5);
-    else if (isUsed) this.#limit = Math.min(WINDOW_CHUNKS_MAX, this.#limit + 1);
+    else if (isUsed) this.#limit = Math.min(SEND_WINDOW_CHUNKS_MAX, this.#limit + 1);
     this.#count--;
     this.bytes -= bytes;
   }

@@ -1,5 +1,5 @@
 /** A queue of in-flight batches with their count and total bytes. Each is identified by its last index. */
-export class Window {
+export class InFlight {
   /** Pairs of last index and bytes. Those before #begin have been released. */
   #items: number[] = [];
   #begin = 0;
