@@ -25,7 +25,7 @@ export class BlockAllocator implements Keeper {
     return this.engine.exports.takeRoom(BLOCK_BYTES) >>> 0;
   }
 
-  noteRead(block: number): void {
+  releaseBlob(block: number): void {
     this.engine.exports.giveRoom(block);
   }
 }

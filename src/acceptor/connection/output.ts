@@ -119,7 +119,7 @@ export class Output {
     const { keeper, address, length, blob, epoch } = reference;
     if (length <= COPY_AT_ONCE && this.pending < COPY_AT_ONCE && epoch === keeper.epoch) {
       this.write(keeper.engine.bytes, address, length);
-      keeper.noteRead(blob);
+      keeper.releaseBlob(blob);
       return;
     }
     this.#enqueue({ reference, sent: 0 }, length);
@@ -304,7 +304,7 @@ export class Output {
     // The callback also runs if the socket closes first.
     this.#socket.write(piece, () => {
       this.#inFlight.delete(reference);
-      keeper.noteRead(blob, epoch);
+      keeper.releaseBlob(blob, epoch);
     });
   }
 
@@ -356,7 +356,7 @@ export class Output {
     if (this.#socket instanceof DelayedSocket) this.#socket.discard();
     this.#outbox.clear();
     for (const item of this.#waiting) {
-      if (!Buffer.isBuffer(item)) item.reference.keeper.noteRead(item.reference.blob, item.reference.epoch);
+      if (!Buffer.isBuffer(item)) item.reference.keeper.releaseBlob(item.reference.blob, item.reference.epoch);
     }
     this.#waiting.length = 0;
     this.#waitingBytes = 0;

@@ -391,7 +391,7 @@ function addText(pending: Pending, { from, start, end, references: all }: Part):
       continue;
     }
     add(keeper.engine.bytes.subarray(address, address + reference.length));
-    keeper.noteRead(blob, epoch);
+    keeper.releaseBlob(blob, epoch);
   }
   add(from.subarray(start + at, end));
 }

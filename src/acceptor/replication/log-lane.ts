@@ -305,7 +305,7 @@ export class LogLane implements LogRoute {
   }
 
   /** Called when an exchange ends. Proposes the batches that were deferred for it. */
-  noteEnded(connection: Connection, exchange: Exchange): void {
+  finishExchange(connection: Connection, exchange: Exchange): void {
     this.unanswered -= exchange.logBytes;
     debugAssert(this.unanswered >= 0, 'logged bytes are answered once');
     if (exchange.isLogged) this.durations.note(exchange.ageMicros, exchange.count);

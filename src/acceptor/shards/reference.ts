@@ -8,7 +8,7 @@ export interface Keeper {
   /** The referenced bytes are no stored value but a copy, which exists only to be sent. */
   readonly hasCopies?: boolean;
   /** Releases a blob that has been read or is no longer needed. */
-  noteRead(blob: number, epoch?: number): void;
+  releaseBlob(blob: number, epoch?: number): void;
 }
 
 export interface Reference {
@@ -45,5 +45,5 @@ export function isBuffered(piece: Uint8Array | Reference): boolean {
 
 /** Releases all references among the chunks. */
 export function releaseReferences(pieces: readonly (Buffer | Reference)[]): void {
-  for (const piece of pieces) if (!Buffer.isBuffer(piece)) piece.keeper.noteRead(piece.blob, piece.epoch);
+  for (const piece of pieces) if (!Buffer.isBuffer(piece)) piece.keeper.releaseBlob(piece.blob, piece.epoch);
 }

@@ -68,7 +68,7 @@ export class ShardPort implements ShardView {
   /** The shard may have housekeeping to do, or an earlier expiry, that its sleeping thread does not know of. */
   isUntidy = false;
   /** Blobs that have been read and can be unpinned. */
-  #readBlobs: number[] = [];
+  #releasedBlobs: number[] = [];
 
   constructor(shard: number, engine: Engine) {
     this.shard = shard;
@@ -327,17 +327,17 @@ export class ShardPort implements ShardView {
     if (this.isUntidy && !this.isLongLocked && this.#bell.ring()) this.isUntidy = false;
   }
 
-  /** Notes that the bytes a reply referred to have been read. */
-  noteRead(blob: number, epoch = this.epoch): void {
-    if (epoch === this.epoch) this.#readBlobs.push(blob);
+  /** Queues a blob that a reply referred to. The dispatcher returns it to the shard (`takeReleased`). */
+  releaseBlob(blob: number, epoch = this.epoch): void {
+    if (epoch === this.epoch) this.#releasedBlobs.push(blob);
   }
 
-  /** Blobs whose bytes have been read since the last call. */
-  takeRead(): number[] {
-    if (this.#readBlobs.length === 0) return this.#readBlobs;
-    const read = this.#readBlobs;
-    this.#readBlobs = [];
-    return read;
+  /** Returns the blobs that have been released since the last call. */
+  takeReleased(): number[] {
+    if (this.#releasedBlobs.length === 0) return this.#releasedBlobs;
+    const released = this.#releasedBlobs;
+    this.#releasedBlobs = [];
+    return released;
   }
 
   /** After the shard's thread has died: publishes the replies that it had finished. */
@@ -386,7 +386,7 @@ export class ShardPort implements ShardView {
 
   /** Invalidates all references after the shard has been emptied. */
   forgetBlobs(): void {
-    this.#readBlobs = [];
+    this.#releasedBlobs = [];
     this.epoch++;
   }
 

@@ -97,9 +97,9 @@ export class Acceptor {
     this.dispatcher.awaited.count--;
     debugAssert(this.dispatcher.awaited.count >= 0, 'an exchange ends once');
     if (exchange.frame !== 0) this.engine.exports.releaseRequest(exchange.frame);
-    this.intake.noteAnswered(connection);
+    this.intake.passTurnIfDone(connection);
     connection.onAnswered?.();
-    this.dispatcher.log?.noteEnded(connection, exchange);
+    this.dispatcher.log?.finishExchange(connection, exchange);
     if (connection.exchanges.length !== 0) return;
     connection.unanswered = 0;
     if (connection.awaitsAnswers) {

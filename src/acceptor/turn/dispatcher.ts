@@ -369,7 +369,7 @@ export class Dispatcher {
   /** Tells a shard which blobs it can unpin. */
   #sendRead(port: ShardPort): void {
     if (port.isLongLocked) return;
-    const blobs = port.takeRead();
+    const blobs = port.takeReleased();
     if (blobs.length === 0) return;
     if (this.dispatch !== 'ring' && port.tryLock()) {
       port.direct.unpin(blobs, this.#onFailure);

@@ -125,11 +125,11 @@ export class Intake {
       this.#size = Number.POSITIVE_INFINITY;
     }
     if (this.#finisher === undefined) this.#passTurn();
-    else this.noteAnswered(connection);
+    else this.passTurnIfDone(connection);
   }
 
   /** Call when requests of a connection have been answered. */
-  noteAnswered(connection: Connection): void {
+  passTurnIfDone(connection: Connection): void {
     if (connection !== this.#finisher || this.#size !== Number.POSITIVE_INFINITY) return;
     if (!this.#isFull || !connection.exchanges.some(({ frame }) => frame !== 0)) this.#passTurn();
   }

@@ -42,7 +42,7 @@ export interface LogRoute {
   waitsForPause(connection: Connection): boolean;
   takeTurn(staged: StagedExchanges): void;
   proposeLarge(connection: Connection, write: LargeWrite): void;
-  noteEnded(connection: Connection, exchange: Exchange): void;
+  finishExchange(connection: Connection, exchange: Exchange): void;
   proposeDeferred(connection: Connection): void;
   afterDispatch(staged: StagedExchanges): void;
   /** Whether `afterDispatch` usually answers the turn's writes. */

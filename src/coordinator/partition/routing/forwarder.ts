@@ -128,7 +128,7 @@ export class Forwarder implements Forwarding, BundleHost {
       sender.forwardLimit = Math.ceil((IN_FLIGHT_REPLY_BYTES * bundle.count) / bundle.replyBytes);
     if (part.isOwn === true && sender.heldBytes + sender.output.buffered > BUFFERED_MAX) sender.socket.destroy();
     sender.forwarded -= count;
-    if (sender.forwarded === 0) this.#relays.noteAnswered(sender);
+    if (sender.forwarded === 0) this.#relays.releaseSender(sender);
     dispatcher.deliverRemote(sender, exchange, part, count, isLast);
   }
 

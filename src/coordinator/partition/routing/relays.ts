@@ -72,7 +72,7 @@ export class Relays {
   }
 
   /** Call when the client has no forwarded request left. */
-  noteAnswered(sender: Connection): void {
+  releaseSender(sender: Connection): void {
     if (this.#own.size !== 0) {
       for (const { end } of this.#own.get(sender)?.values() ?? []) end();
       this.#own.delete(sender);

@@ -87,7 +87,7 @@ export class SingleForwarder {
     try {
       return answerOf(await send(this.relays.own(group, sender), () => sender.onProposed?.(true)));
     } finally {
-      if (--sender.forwarded === 0) this.relays.noteAnswered(sender);
+      if (--sender.forwarded === 0) this.relays.releaseSender(sender);
     }
   }
 

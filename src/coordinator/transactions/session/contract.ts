@@ -34,7 +34,7 @@ export interface Reply {
   readonly end: number;
 }
 
-/** Bytes in a shard's memory. Their receiver must release `blob` (ShardPort.noteRead). */
+/** Bytes in a shard's memory. Their receiver must release `blob` (ShardPort.releaseBlob). */
 export interface PinnedBytes {
   readonly shard: number;
   readonly address: number;

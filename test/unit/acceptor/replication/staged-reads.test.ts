@@ -45,7 +45,7 @@ beforeEach(async () => {
   });
   const log: Partial<LogLane> = {
     takeTurn: (staged) => reads.park(staged),
-    noteEnded: () => {},
+    finishExchange: () => {},
     afterDispatch: () => {},
     endTurn: () => {},
   };

@@ -23,7 +23,12 @@ let index: number;
 
 beforeEach(() => {
   stack = new Stack({ shards: 1 });
-  const log: Partial<LogLane> = { takeTurn: () => {}, noteEnded: () => {}, afterDispatch: () => {}, endTurn: () => {} };
+  const log: Partial<LogLane> = {
+    takeTurn: () => {},
+    finishExchange: () => {},
+    afterDispatch: () => {},
+    endTurn: () => {},
+  };
   stack.dispatcher.log = log as LogLane;
   port = stack.ports[0] as ShardPort;
   const rooms = new Engine(compileEngine(), reserveMemory());
