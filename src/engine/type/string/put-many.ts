@@ -31,7 +31,19 @@ import { NO_EXPIRY } from "./value";
  * Does a phase's work for the key at `offset` in its shard's frame. Returns 0 to end the phase. The expiry comes in
  * halves, because a call to another shard has 32-bit parameters.
  */
-type Phase = (offset: usize, expiryLow: usize, expiryHigh: usize) => i64;
+type Visitor = (offset: usize, expiryLow: usize, expiryHigh: usize) => i64;
+
+/** A job goes through these in order, and skips those that it does not need. A new job is zeroed. */
+const enum Phase {
+  SeekOptions = 0,
+  /** Only in a partitioned cluster. */
+  CheckOwner,
+  /** Only with NX or XX. */
+  CheckExistence,
+  SetKeys,
+  /** Only with NX, after memory has run out. */
+  RemoveKeys,
+}
 
 const KEYS_PER_STEP: u32 = 128;
 const SKIPPED_PER_STEP: u32 = 2048;
@@ -41,8 +53,7 @@ const SKIPPED_PER_STEP: u32 = 2048;
 class PutManyJob extends SteppedJob {
   existence: u64;
   expiry: i64;
-  /** 0 while it looks for the options. */
-  phase: usize;
+  phase: Phase;
   shard: u32;
   /** The number of keys done in that shard's frame, and the bytes of their arguments. */
   done: u32;
@@ -96,10 +107,10 @@ function putAtOnce(existence: u64, expiry: i64): void {
   }
 }
 
-function visitAll(phase: Phase, expiry: i64): bool {
+function visitAll(visit: Visitor, expiry: i64): bool {
   for (let cursor = firstKey(frame); cursor != 0; cursor = nextKey(frame, cursor)) {
     const key = keyArgument(cursor);
-    if (onShard(ownerOf(key), phase, key - frame, <usize>expiry, <usize>(expiry >> 32)) == 0) return false;
+    if (onShard(ownerOf(key), visit, key - frame, <usize>expiry, <usize>(expiry >> 32)) == 0) return false;
   }
   return true;
 }
@@ -153,11 +164,17 @@ function seekOptions(job: PutManyJob): bool {
 function beginPhases(job: PutManyJob, existence: u64, expiry: i64): void {
   job.existence = existence;
   job.expiry = expiry;
-  beginPhase(job, state().isPartitioned ? isOwned : firstPhaseOf(existence));
+  beginPhase(job, state().isPartitioned ? Phase.CheckOwner : firstPhaseOf(existence));
 }
 
 function firstPhaseOf(existence: u64): Phase {
-  return existence == NX ? isMissing : existence == XX ? isPresent : setKey;
+  return existence == NX || existence == XX ? Phase.CheckExistence : Phase.SetKeys;
+}
+
+function visitorOf(job: PutManyJob): Visitor {
+  if (job.phase == Phase.CheckOwner) return isOwned;
+  if (job.phase == Phase.CheckExistence) return job.existence == NX ? isMissing : isPresent;
+  return job.phase == Phase.SetKeys ? setKey : removeKey;
 }
 
 /** bins/guard.ts has seen only the keys in the home's frame. */
@@ -166,14 +183,14 @@ function isOwned(offset: usize, _low: usize, _high: usize): i64 {
 }
 
 function beginPhase(job: PutManyJob, phase: Phase): void {
-  job.phase = changetype<usize>(phase);
+  job.phase = phase;
   job.shard = currentPart == 0 ? thisShard() : 0;
   job.done = 0;
   job.offset = 0;
 }
 
 function stepPutMany(job: PutManyJob): bool {
-  if (job.phase == 0) return seekOptions(job);
+  if (job.phase == Phase.SeekOptions) return seekOptions(job);
   const result = onShard(job.shard, visitSome, thisShard(), changetype<usize>(job));
   const isComplete = result != PHASE_ENDED;
   if (isComplete) {
@@ -181,19 +198,19 @@ function stepPutMany(job: PutManyJob): bool {
     job.offset = firstOf(result);
     if (result != SHARD_DONE || (currentPart != 0 && ++job.shard < state().shards)) return false;
   }
-  const phase = changetype<Phase>(job.phase);
-  if (phase == isOwned) {
+  const phase = job.phase;
+  if (phase == Phase.CheckOwner) {
     if (isComplete) beginPhase(job, firstPhaseOf(job.existence));
     else notOwned();
     return !isComplete;
   }
-  const hasPassedCheck = isComplete && (phase == isMissing || phase == isPresent);
-  const isOutOfMemory = !isComplete && phase == setKey;
+  const hasPassedCheck = isComplete && phase == Phase.CheckExistence;
+  const isOutOfMemory = !isComplete && phase == Phase.SetKeys;
   if (hasPassedCheck || (isOutOfMemory && job.existence == NX)) {
-    beginPhase(job, hasPassedCheck ? setKey : removeKey);
+    beginPhase(job, hasPassedCheck ? Phase.SetKeys : Phase.RemoveKeys);
     return false;
   }
-  if (isOutOfMemory || phase == removeKey) failReply();
+  if (isOutOfMemory || phase == Phase.RemoveKeys) failReply();
   else boolean(isComplete);
   return true;
 }
@@ -202,7 +219,7 @@ function stepPutMany(job: PutManyJob): bool {
 function visitSome(home: usize, address: usize, _: usize): i64 {
   const job = outStructure<PutManyJob>();
   copyFrom(changetype<usize>(job), <u32>home, address, <u32>offsetof<PutManyJob>());
-  const phase = changetype<Phase>(job.phase);
+  const visit = visitorOf(job);
   const expiry = job.expiry;
   const left = frameKeyCount(frame) - job.done;
   const first = keyArgument(firstKey(frame));
@@ -210,7 +227,7 @@ function visitSome(home: usize, address: usize, _: usize): i64 {
   const end = key + COPY_SLICE;
   let visited: u32 = 0;
   for (; visited < min(left, KEYS_PER_STEP) && key < end; visited++, key = nextArg(nextArg(key))) {
-    if (phase(key - frame, <usize>expiry, <usize>(expiry >> 32)) == 0) return PHASE_ENDED;
+    if (visit(key - frame, <usize>expiry, <usize>(expiry >> 32)) == 0) return PHASE_ENDED;
   }
   return visited == left ? SHARD_DONE : <i64>pair(<u32>(key - first), visited);
 }
