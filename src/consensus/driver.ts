@@ -8,7 +8,6 @@
  */
 
 import { PIPELINE_LEVEL, WRITES_LEVEL } from '../config/commands/levels.js';
-import { wallLead } from '../rings/lane-memory.js';
 import { NO_DISK_ROOM } from '../rings/messages/log-entry.js';
 import { overdueTicks, TROUBLES, type Trouble } from '../rings/messages/trouble.js';
 import { Applier } from './apply/applier.js';
@@ -41,6 +40,7 @@ import { LeaseHolder } from './read/lease-holder.js';
 import { Nearness } from './read/nearness.js';
 import { Reads } from './read/reads.js';
 import { Streaming } from './streaming/streaming.js';
+import { SuspendWatch } from './suspend-watch.js';
 import { TailLender } from './tail.js';
 import { TickClock } from './tick-clock.js';
 
@@ -94,7 +94,7 @@ export class Driver {
   #wokenIndex = 0;
   /** A round is running, so an append that completes synchronously need not schedule another. */
   #isWorking = false;
-  #suspendedMs = 0;
+  readonly #suspends: SuspendWatch;
   readonly #leadership: Leadership;
   readonly #freshness: Freshness;
   /** The interval between freshness checks. */
@@ -114,6 +114,7 @@ export class Driver {
     const retryMs = RETRY_TICKS * settings.tickMs;
     this.#freshnessMs = Math.max(settings.tickMs, settings.stalenessMs / FRESHNESS_CHECKS);
     this.#freshness = new Freshness({ everyMs: this.#freshnessMs, retryMs, nextRequest });
+    this.#suspends = new SuspendWatch(parts, this.#freshness);
     this.#own = new OwnWrites(settings, { post, pass: (leader, data) => this.#pass(leader, data) });
     this.reads = new Reads({
       shards,
@@ -424,25 +425,11 @@ export class Driver {
     return raft.role === 'leader' || this.#freshnessMs > (raft.quietTicks + 1) * this.#settings.tickMs;
   }
 
-  /** No tick has passed while the machine was suspended, but all leases have ended. */
-  #noteSuspends(): void {
-    const { raft, lane, suspendedMs } = this.#parts;
-    const lead = wallLead();
-    const total = suspendedMs?.() ?? 0;
-    if (total !== this.#suspendedMs) {
-      raft.distrustClock();
-      this.#freshness.age(total - this.#suspendedMs);
-      lane.revokeAll();
-    }
-    this.#suspendedMs = total;
-    lane.noteClocks(lead);
-  }
-
   #tick(now: number): void {
     const { raft, isRemoved } = this.#parts;
     const { due, stalled } = this.#clock.take(now, raft.role === 'leader');
     if (stalled) raft.distrustClock();
-    this.#noteSuspends();
+    this.#suspends.revokeLeasesIfSuspended();
     if (due === 0) return;
     if (!this.#skipsTicks()) for (let i = 0; i < due; i++) raft.tick();
     else raft.releaseLease();
