@@ -14,7 +14,7 @@ export interface Download {
   readonly chunks: AsyncIterable<Buffer>;
 }
 
-/** What a snapshot contains besides keys, as it was at the cut. */
+/** A snapshot's contents other than keys, as of the instant that the snapshot shows. */
 export interface Cut {
   /** Aux fields that describe the cut. */
   readonly aux: Readonly<Record<string, string>>;

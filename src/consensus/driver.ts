@@ -80,7 +80,7 @@ export class Driver {
   readonly readLease: LeaseHolder;
   readonly #nearness = new Nearness();
   readonly snapshots: Compaction | Streaming;
-  /** The same with a log on disk, and otherwise undefined. */
+  /** The same object as `snapshots` if the log is on disk; otherwise undefined. */
   readonly compaction: Compaction | undefined;
   readonly #outage: Outage;
   readonly health: Health;
@@ -332,7 +332,7 @@ export class Driver {
     return this.#settings.hasReadLeases && this.#nearness.isNear(to, this.#parts.raft.status.membership, now);
   }
 
-  /** What was sent to this node on an earlier connection may be lost. */
+  /** Messages that were sent to node `id` on an earlier connection may be lost. */
   reconnected(id: NodeId): void {
     if (id === this.#parts.raft.leader) this.pending.passAgain();
     this.snapshots.reconnected(id);
@@ -598,7 +598,7 @@ export class Driver {
     const { index } = this.applier;
     const isHandedOn = this.#proposer.hasGenesis && !isBehind && this.#freshness.since > Number.NEGATIVE_INFINITY;
     if (!isHandedOn || !shards.every((shard) => shard.isDone)) return;
-    // So that an upgraded single node has its new commands from the first request on.
+    // The level is raised before serving, so that an upgraded single node has its new commands from the first request.
     if (!this.#outage.isOn && this.#proposer.raiseLevel()) return;
     if (this.#own.boot === 0n) this.#own.boot = this.origins.nextBoot(this.#settings.id, this.#parts.now());
     this.#isRecovered = true;

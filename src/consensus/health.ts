@@ -35,7 +35,7 @@ export class Health {
   /** An entry that is known to exist, and the ticks for which this node has waited for its commit. */
   #awaited = 0;
   #behind = 0;
-  /** Of the disk's stalled ticks, those that a large entry explains. */
+  /** The number of ticks of a disk stall that a large entry explains. */
   #excused = 0;
 
   constructor(overdueTicks: number, parts: HealthParts) {

@@ -201,7 +201,7 @@ export class ConsensusNode implements ThreadControl {
     });
     port.on('message', (message: ToConsensus) => messages.handle(message));
     for (const message of early) messages.handle(message);
-    // Its descriptor closes with this thread.
+    // The log's file descriptor closes with this thread, so the acceptor must stop appending to it.
     process.on('exit', () => this.#driver.recallTail(false));
     if (settings.peers.length <= 1 && !this.#isBlank) this.#raft.campaign();
     this.wake();

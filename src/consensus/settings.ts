@@ -25,7 +25,7 @@ export interface ConsensusSettings {
   readonly snapshots: Omit<SnapshotSettings, 'id'>;
   /** A file saved without a log exists. A log without writes starts from it. */
   readonly hasSaved: boolean;
-  /** That file is newer than the log. */
+  /** The file of `hasSaved` is newer than the log. */
   readonly isSavedNewer: boolean;
   /**
    * Set when the log is switched on at run time and starts from the shards' data (log/successor.ts). The log takes over

@@ -14,7 +14,7 @@ export function noteLostWrite(): void {
   tellHost();
 }
 
-/** It needs no lock. */
+/** May be called without the shard lock. */
 export function refuseData(): void {
   state().refusesData = true;
 }

@@ -53,7 +53,7 @@ export function commitsDone(words: Int32Array): Flag {
   return new Flag(words, CONTROL + COMMITS_DONE);
 }
 
-/** Whoever applies entries of the log adds the time that it took. The consensus thread takes it out. */
+/** Microseconds spent applying log entries. The applying thread adds to the sum, and the consensus thread takes it. */
 export function applyMicros(words: Int32Array): Flag {
   return new Flag(words, CONTROL + APPLY_MICROS);
 }

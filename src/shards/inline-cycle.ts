@@ -4,7 +4,9 @@ import type { Doorbell } from '../rings/doorbell.js';
 import { type Clock, DutyCycle } from './duty-cycle.js';
 import type { Engine } from './wasm/engine.js';
 
-/** A shard needs a thread once its rounds have taken BUSY_MS out of TIME_WINDOW_MS. Starting one costs about as much. */
+/**
+ * A shard needs a thread once its rounds have taken BUSY_MS out of TIME_WINDOW_MS. Starting one costs about as much.
+ */
 const BUSY_MS = 50;
 const TIME_WINDOW_MS = 1000;
 /** A round counts for at most this, because a longer one was probably interrupted, or had to be compiled. */

@@ -17,7 +17,7 @@ interface Waiting {
   readonly end: (end: BlockEnd) => void;
   readonly review?: () => void;
   readonly checkTimeout?: () => void;
-  /** It has no timeout. */
+  /** The wait has no timeout. */
   readonly isEndless?: boolean;
 }
 

@@ -47,21 +47,24 @@ export class Client {
   readonly idle: IdleWatch = { taken: 0, servedAt: 0 };
   /** The connection closes once the current reply is sent. */
   isEnding = false;
-  /** It has disconnected or was killed. */
+  /** The client has disconnected or was killed. */
   isGone = false;
-  /** The server has closed it, so its units that have not begun are dropped. */
+  /** The server has closed the client, so its units that have not begun are dropped. */
   isKilled = false;
-  /** Of an in-process client, which cannot reconnect: fails its open calls, and later ones until those are answered. */
+  /**
+   * Set for an in-process client, which cannot reconnect. Fails the open calls, and any later call until the open ones
+   * are answered.
+   */
   giveUp: ((refusal: string) => void) | undefined;
-  /** If not, a blocking command that finds nothing replies null at once. */
+  /** If false, a blocking command that finds nothing replies null at once. */
   mayBlock = true;
   /** Set for a drop-in client, which may log in as anyone, and see a Sentinel or a cluster with this one node. */
   dropInFor: { readonly host: string; readonly port: number } | undefined;
-  /** It has a socket, or stands for clients that have one. A test's faults apply to it. */
+  /** The client has a socket, or stands for clients that do, so a test's injected faults apply to it. */
   isExternal = false;
-  /** It carries the HTTP requests of many clients. */
+  /** This in-process client carries the HTTP requests of many clients. */
   isShared = false;
-  /** The socket of the one HTTP request that it serves. */
+  /** The socket of the one HTTP request that the client serves. */
   origin: { readonly destroyed: boolean } | undefined;
   /** The last command or subcommand that the acceptor handled for this client. */
   lastLocal: Command | undefined;

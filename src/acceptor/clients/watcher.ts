@@ -28,7 +28,7 @@ export class Watcher {
   isWritten = false;
   /** Ends the watches that another group keeps for it. */
   onClear: (() => void) | undefined;
-  /** It belongs to a guard, which is replicated state: only entries of the log may change it. */
+  /** The watcher belongs to a guard, which is replicated state: only entries of the log may change it. */
   readonly isGuard: boolean;
 
   constructor(isGuard = false) {

@@ -23,7 +23,7 @@ import type { Engine } from '../../shards/wasm/engine.js';
 export interface Segment {
   readonly start: number;
   readonly end: number;
-  /** They are commands of the acceptor, scripts, or containers such as XGROUP. */
+  /** The frames are commands of the acceptor, scripts, or containers such as XGROUP. */
   readonly isLocal: boolean;
   readonly next: number;
 }

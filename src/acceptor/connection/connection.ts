@@ -179,7 +179,7 @@ export class Connection {
   onRead: (() => void) | undefined;
   /** turn/acceptor.ts: the client may be read from again. */
   onReleased: (() => void) | undefined;
-  /** Whoever has stopped the input: no request is in flight any more. Called once. */
+  /** Set by the module that has stopped the input. Called once, when no request is in flight any more. */
   onIdle: (() => void) | undefined;
   /** turn/acceptor-requests.ts, or whoever has stopped the input: all requests so far have been proposed or forwarded. */
   onProposed: ((isForwarded?: boolean) => void) | undefined;

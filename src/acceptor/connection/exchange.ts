@@ -43,7 +43,7 @@ export class Exchange {
   isLogged = false;
   /** When a logged exchange was opened: whole microseconds modulo 2^30, which V8 stores without allocating. */
   #openedAt = 0;
-  /** Some of its requests change data. */
+  /** At least one request of the exchange changes data. */
   changes = false;
   /** Size of its batches in the log. */
   logBytes = 0;

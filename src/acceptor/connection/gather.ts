@@ -17,7 +17,7 @@ const OUT_BYTES = 4 * 1024 * 1024;
 const LIST_BYTES = 2048;
 /** Spare output bytes. Merging never grows the replies, except that a sum may be longer than its addends. */
 const SLACK = 64;
-/** So much of the arena may stay in use between turns. Replies from other groups take a turn or two. */
+/** Bytes of the arena that may stay in use between turns, because replies from other groups take a turn or two. */
 const KEPT_BYTES = 256 * 1024;
 const INSERTED_MAX = 16;
 

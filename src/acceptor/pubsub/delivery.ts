@@ -15,7 +15,7 @@ type MessageKind = 'message' | 'pmessage' | 'smessage';
 /** A channel or pattern name as latin1: one character per byte. */
 export type Name = string;
 
-/** What follows a message's first byte, up to its names. */
+/** The RESP text between a message's type byte and its channel or pattern name. */
 const MESSAGE = Buffer.from('3\r\n$7\r\nmessage\r\n');
 const PMESSAGE = Buffer.from('4\r\n$8\r\npmessage\r\n');
 const SMESSAGE = Buffer.from('3\r\n$8\r\nsmessage\r\n');

@@ -48,11 +48,11 @@ export interface PubSub {
   names(kind: TopicKind): IterableIterator<Name>;
   count(kind: TopicKind): number;
   subscribersOf(kind: TopicKind, name: Name): number;
-  /** What `publish` would return. */
+  /** The number of receivers that `publish` would report. Sends nothing. */
   receiversOf(channel: Name): number;
 }
 
-/** What can be asked about subscriptions. */
+/** The read-only queries about subscriptions. */
 export type Counts = Pick<PubSub, 'names' | 'count' | 'subscribersOf' | 'receiversOf'>;
 
 export class PubSubRegistry implements PubSub {

@@ -66,7 +66,7 @@ interface Cursor {
 export class Topics {
   readonly #names = new NameTable(randomInt(2 ** 30), QUICK_NAMES);
   readonly #topics = new IntRows(TOPIC_FIELDS);
-  /** Its entries are the links, named by topic and receiver id. Their values are the topics. */
+  /** Finds a link by topic and receiver id. Each entry is a link, and has the topic as its value. */
   readonly #pairs = new NameTable(randomInt(2 ** 30));
   readonly #links = new IntRows(LINK_FIELDS);
   readonly #receivers: (Receiver | undefined)[] = [];

@@ -42,7 +42,7 @@ interface Frame {
   readonly id: number;
   /** Identifies the request: connection, exchange and index. */
   readonly request: string;
-  /** Its reply is one with those of other frames of the request. */
+  /** The frame's reply is merged with the replies to the request's other frames. */
   readonly isJoined: boolean;
 }
 

@@ -54,7 +54,7 @@ export interface GateState {
   readonly isTooSmall: boolean;
   /** Commands that need more memory are refused. */
   readonly isFull: boolean;
-  /** So they are if the disk could not hold the data's snapshots. */
+  /** The disk could not hold the data's snapshots. The same commands are refused as with `isFull`. */
   readonly isDiskFull: boolean;
   /** The last save failed, so writes are refused (stop-writes-on-bgsave-error). */
   readonly isUnsaved: boolean;

@@ -56,7 +56,7 @@ export type Stream = Socket | ThreadSocket;
 interface Opened {
   readonly socket: Stream;
   readonly connection: Connection;
-  /** It is a plaintext socket that has not sent anything yet. */
+  /** The socket is plaintext, and its client has sent nothing yet. */
   mayBeginTls: boolean;
   /** `socket.bytesWritten` when it was last counted. */
   counted: number;

@@ -112,7 +112,7 @@ export class Acceptor {
   /** Handles a half-close: the connection closes once all its requests are answered. */
   end(connection: Connection): void {
     connection.ended = true;
-    // Its last requests are dispatched at the end of this turn.
+    // The connection's last requests are dispatched at the end of this turn.
     setImmediate(() => this.#closeIfDone(connection));
   }
 

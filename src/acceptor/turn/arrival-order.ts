@@ -2,8 +2,8 @@
  * Keeps the requests of all connections in the order in which they were read.
  *
  * A request is *placed* once nothing that is framed later can overtake it: it has run, is in a ring or in the log, or
- * its client waits for a key. Most are placed as they are framed. One that must wait for a lock round or a dry run is
- * entered here, and no later input is framed until it has left. That input waits in the one queue of this file.
+ * its client waits for a key. Most are placed as they are framed. A request that must wait for a lock round or a dry
+ * run is entered here, and no later input is framed until it has left. That input waits in the one queue of this file.
  *
  * Only further units may be framed behind units, because they keep their order among themselves, and then share a lock
  * round or a log entry.

@@ -79,7 +79,7 @@ export class Framing {
   readonly shortReads: ShortReads;
   /** The shared input buffer in the engine's memory. It is free again when `received` returns. */
   readonly readBuffer: Uint8Array;
-  /** Its address. V8 does not inline `byteOffset`. */
+  /** The address of `readBuffer`, cached because V8 does not inline `byteOffset`. */
   readonly #readStart: number;
   readonly #engine: Engine;
   readonly #owner: Owner;

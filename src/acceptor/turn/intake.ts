@@ -12,7 +12,7 @@ import type { ConnectionRecords } from '../connection/connection-records.js';
 
 /** A request is long from this size on. No read buffer is smaller. */
 const LONG_BYTES = 4096;
-/** So many held clients are released at a time. Memory is checked again before the next ones. */
+/** The most held clients that are released at a time. Memory is checked again before more are released. */
 const RELEASED_MAX = 16;
 /** A finisher is replaced if it sends less than PROGRESS_MIN bytes during IDLE_REVIEWS_MAX reviews. */
 const PROGRESS_MIN = 128 * 1024;

@@ -30,7 +30,7 @@ export interface InternalReply {
   readonly part: Part;
   readonly count: number;
   readonly isPart: boolean;
-  /** Not a reply: the shard signals that it is ready to start. */
+  /** The record is no reply, but the shard's signal that it is ready to start. */
   readonly isReady: boolean;
   readonly last: boolean;
 }

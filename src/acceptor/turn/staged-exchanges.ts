@@ -23,10 +23,10 @@ export interface StagedExchange {
   hasArrays: boolean;
   /** One of its requests was split over several shards. */
   hasSplit: boolean;
-  /** Some of its requests change data. */
+  /** At least one request of the exchange changes data. */
   changes: boolean;
   isLogged: boolean;
-  /** Its reads wait for a read index or a pause of the log. */
+  /** The exchange's reads wait for a read index or a pause of the log. */
   isParked: boolean;
 }
 

@@ -48,7 +48,7 @@ export function learnFrom(handle: Handle): void {
   };
 }
 
-/** It must not be a closure in `learnFrom`, which would keep the first socket alive, and its whole server with it. */
+/** Defined outside `learnFrom`, because a closure there would keep the first socket and its whole server alive. */
 function withoutRequests(handle: Handle, bytes: Uint8Array): number | WriteRequest {
   return (handle as WritingHandle).writeBuffer(null, bytes);
 }

@@ -105,7 +105,7 @@ export class Applier {
   index = 0;
   /** The feature level as of the latest entry. */
   level = 1;
-  /** Those of the leaderless database, as of the latest entry. */
+  /** The Paxos acceptors of the leaderless database, as of the latest entry. */
   acceptors: Acceptors | undefined;
   /** Entry bytes dispatched since startup. */
   bytes = 0;

@@ -14,7 +14,7 @@ interface Batch {
 }
 
 interface Exchange {
-  /** Its batches that are next in their sections, and the number of those further back. */
+  /** The exchange's batches that are next in their sections, and the number of its batches further back. */
   ready: Batch[];
   blocked: number;
 }

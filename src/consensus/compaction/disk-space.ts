@@ -19,7 +19,7 @@ const GAIN_SHARE = 32;
 export interface SpaceReport {
   /** Bytes that the log can still take, with those of files that are being freed. */
   readonly room: number;
-  /** It is time to remove what is not needed, and to take a snapshot. */
+  /** Disk space is low: unneeded files should be removed, and a snapshot taken. */
   readonly isShort: boolean;
   /** With more data, the disk could not hold a snapshot beside the last one. */
   readonly isFull: boolean;
@@ -63,7 +63,7 @@ export class DiskSpace {
     return data < this.#dataAtLast ? (this.#snapshotBytes * data) / this.#dataAtLast : this.#snapshotBytes;
   }
 
-  /** Its expected size. New data counts with its size in memory, which is rarely less than that in a file. */
+  /** A snapshot's expected bytes. New data counts with its size in memory, which is rarely below its size in a file. */
   #expectedFor(data: number): number {
     return this.hasReserve ? this.#leastFor(data) + Math.max(0, data - this.#dataAtLast) : 0;
   }

@@ -14,7 +14,7 @@ const REVIEW_MS = 1000;
 const REVIEW_SHARE = 16;
 const REVIEW_BYTES_MIN = 64 * 1024;
 
-/** What the taker of snapshots (taking.ts) can do now. `failed`: it waits before another attempt. */
+/** Whether taking.ts can take a snapshot now. `failed`: the last attempt failed, and the next is delayed. */
 export type TakerState = 'unable' | 'ready' | 'busy' | 'failed';
 
 export class Freeing implements LogSpace {

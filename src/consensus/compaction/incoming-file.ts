@@ -33,7 +33,7 @@ export class IncomingFile {
     this.#onError = onError;
   }
 
-  /** It must not be closed meanwhile. */
+  /** Chunks are still being written, so the file must not be closed. */
   get isWriting(): boolean {
     return this.#unwritten.length !== 0;
   }

@@ -7,7 +7,7 @@ import type { RaftNode } from '../raft/node.js';
 import type { ChunkRequest } from '../raft/ready.js';
 
 const REVIEW_MS = 1000;
-/** Nobody waits for a node that has not advanced for this long. */
+/** A recipient that has not advanced for this long is no longer waited for. */
 const STUCK_MS = 10_000;
 
 interface Recipient {

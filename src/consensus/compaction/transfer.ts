@@ -67,7 +67,7 @@ export class Transfer {
     for (let sent = this.#sent[0]; sent !== undefined && sent.end <= offset; sent = this.#sent[0]) {
       this.#sent.shift();
       this.#sendWindow.confirm(sent.flight, now);
-      // It only halves, because a second copy seems fast when the first is confirmed.
+      // The timeout falls by at most half, because a resent chunk seems fast when its first copy is confirmed.
       this.#patienceMs = Math.min(Math.max(this.#patienceMs / 2, 4 * (now - sent.flight.sentAt)), PATIENCE_MAX_MS);
       if (sent.buffer !== undefined) this.#free.push(sent.buffer);
     }

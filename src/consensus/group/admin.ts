@@ -20,7 +20,7 @@ const CHANGE_MS = 60_000;
 const TRANSFER_MS = 15_000;
 /** A request for a new voter is answered after this time even if the node is still catching up. */
 const CATCH_UP_MS = 5000;
-/** So is a removal, if the leaderless database has not been copied to the remaining nodes by then. */
+/** A removal is answered after this time even if the remaining nodes still lack the leaderless database. */
 const HAND_OVER_MS = 30_000;
 
 /** Errors are formatted as client error replies. */

@@ -66,7 +66,7 @@ export interface DutiesParts {
   readonly readmitted?: () => void;
   /** Set with `cluster-storage memory`. `fixed` is for a group whose nodes are those in `peers`. */
   readonly diskless?: { readonly fixed: Pick<FoundingParts, 'nodes' | 'randomId' | 'enter'> | undefined } | undefined;
-  /** Of the leaderless database, if there is one. */
+  /** The Paxos membership of the leaderless database, if there is one. */
   readonly acceptors?: Pick<Membership, 'isSettled' | 'lacksQuorum' | 'betterNode' | 'recover'> | undefined;
 }
 

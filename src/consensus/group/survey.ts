@@ -18,7 +18,7 @@ const ELECTION_GRACE_MS = 2000;
 export interface Invitation {
   /** The id of the new log. */
   readonly group: string;
-  /** Its founders' incarnations, by node. */
+  /** The incarnation of each founding node. */
   readonly founders: Readonly<Record<NodeId, string>>;
 }
 

@@ -17,7 +17,7 @@ export async function openLeaderless(
 ): Promise<Leaderless | undefined> {
   if (leaderless === undefined) return undefined;
   const { database, directory, maxBytes } = leaderless;
-  // It brings the Lua compiler, which would slow down the start of all other servers.
+  // Imported lazily: the module loads the Lua compiler, which would slow the start of servers that do not need it.
   const { ValueMachine } = await import('./values/machine.js');
   const disk = await NodeDisk.open(directory, lock);
   return new Promise((resolve, reject) => {

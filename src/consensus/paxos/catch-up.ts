@@ -9,7 +9,10 @@ export class CatchUp<Command, Reply> {
   readonly #shared: Shared<Command, Reply>;
   readonly #proposer: Proposer<Command, Reply>;
   #walk: Walk<Command, Reply> | undefined;
-  /** The callers that asked before the current walk began. Later ones wait for the next, since it may have passed a key. */
+  /**
+   * The callers that asked before the current walk began. Later callers wait for the next walk, because this one may
+   * already have passed a key that has changed since.
+   */
   #served: Done[] = [];
   #waiting: Done[] = [];
   #startedAt = 0;

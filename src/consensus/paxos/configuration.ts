@@ -1,4 +1,4 @@
-/** Who takes part in Paxos. The Raft log agrees on one configuration for each epoch. Its JSON is a stored format. */
+/** The Paxos members. The Raft log agrees on one configuration for each epoch, whose JSON is a stored format. */
 
 export interface Member {
   /** From 1, and never given twice. A node that gets a new seat starts empty. */

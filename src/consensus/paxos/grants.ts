@@ -4,7 +4,7 @@ import { CONTESTED_MS, LEASE_MS } from './timing.js';
 
 interface Grant {
   readonly seat: number;
-  /** Of the request. A late release must not end a newer lease. */
+  /** The number of the lease request, so that a late release cannot end a newer lease. */
   readonly number: number;
   readonly until: number;
 }

@@ -15,7 +15,7 @@ export interface Request {
   readonly number: number;
   readonly key: string;
   readonly ballot: number;
-  /** Of `accept`. */
+  /** The proposed content. Only `accept` uses it. */
   readonly content: Uint8Array;
 }
 

@@ -85,7 +85,7 @@ export class PaxosNode<Command, Reply> {
     return Math.min(this.#proposer.dueAt, this.#catchUp.dueAt, this.#collector.dueAt, this.#coordinator.dueAt);
   }
 
-  /** Runs a command. Those on one key take effect in the order of the calls. */
+  /** Runs a command. Commands on the same key take effect in the order of the calls. */
   submit(key: string, command: Command, isRead: boolean, done: Task<Command, Reply>['done']): void {
     this.#proposer.submit(key, command, isRead, done);
   }

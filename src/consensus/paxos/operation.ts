@@ -42,7 +42,7 @@ export class Operation<Command, Reply> {
   #mustChange = false;
   /** The round's next step, if that waits for the machine. It is like a message that is still on its way. */
   #putOff: (() => void) | undefined;
-  /** Of this batch: rounds that gave way, rounds that were refused, rounds without enough answers. */
+  /** Counts of the current batch's rounds that gave way, were refused, or got too few answers. */
   #losses = 0;
   #refusals = 0;
   #timeouts = 0;
@@ -195,7 +195,7 @@ export class Operation<Command, Reply> {
       return;
     }
     const highest = Math.max(shared.highest, shared.seat.configuration.highest, local.promised);
-    // Whoever has waited longest wins among those that start together.
+    // The ballot grows with the losses, so among proposers that start together the longest waiter wins.
     this.#prepare(highest + 1 + Math.floor(BALLOT_STEP * (this.#losses + shared.random())));
   }
 

@@ -1,4 +1,4 @@
-/** What the Paxos core needs from its host (docs/internals/paxos.md). Keys have one byte per character. */
+/** The interfaces between the Paxos core and its host (docs/internals/paxos.md). Keys have one byte per character. */
 
 /** A register's value, opaque to the core and never modified. Undefined: the key does not exist. */
 export type Value = Uint8Array | undefined;
@@ -35,7 +35,7 @@ export interface Store {
 export interface Outcome<Reply> {
   /** The very object that was passed in, if nothing has changed. */
   readonly value: Value;
-  /** One for each command. */
+  /** One reply for each command. */
   readonly replies: readonly Reply[];
 }
 

@@ -11,7 +11,7 @@ const OWN_MAX = 50_000;
 /** A key's latest read. */
 export interface LastRead {
   readonly at: number;
-  /** Its request if that has asked for a lease; otherwise 0. */
+  /** The number of the read's request if it asked for a lease; otherwise 0. */
   readonly number: number;
   /** `value` is the key's value until then, by a clock that includes the suspends. */
   leasedUntil: number;

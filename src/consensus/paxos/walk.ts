@@ -15,7 +15,7 @@ const REWRITTEN_MAX = 1_000_000;
 interface Source {
   readonly seat: number;
   cursor: number;
-  /** Of the request for the page. */
+  /** The number of the request for the current page. */
   number: number;
   retryAt: number;
   retries: number;

@@ -146,7 +146,7 @@ function isWord(value: unknown): value is string {
 
 interface Receiver {
   readonly own: OwnHello;
-  /** Its group has guests, so the names of its members stand for members of other groups too. */
+  /** The receiver's group has guests, so a member's name may also stand for a member of another group. */
   readonly hasGuests?: boolean;
 }
 

@@ -14,7 +14,7 @@ export interface PeersOptions {
   secrets?: PeerSecrets;
   /** 0 <= n < 1. */
   readonly random: () => number;
-  /** The interval at which connections are checked. One is closed after six silent intervals. */
+  /** The interval at which connections are checked. A connection is closed after six silent intervals. */
   readonly aliveMs?: number;
   /** Send queue limit per node. Data beyond it is dropped, and resent later. */
   readonly queueBytes?: number;

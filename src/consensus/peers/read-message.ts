@@ -122,7 +122,7 @@ function readAppend(cursor: Cursor, parts: readonly Uint8Array[], from: NodeId, 
   const entries: Entry[] = [];
   for (let i = 0, lastTerm = prevTerm; i < count; i++) {
     const data = parts[i] as Uint8Array;
-    // Its length.
+    // Skips the entry's length, which `data` already has.
     cursor.u32();
     const kind = checkedKind(cursor.u8(), data);
     const entryTerm = cursor.whole();

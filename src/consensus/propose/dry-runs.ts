@@ -1,5 +1,6 @@
 /**
- * Connects both sides of dry runs (own-reservation.ts, reservations.ts) to the acceptor, to each other and to the peers.
+ * Connects both sides of dry runs (own-reservation.ts, reservations.ts) to the acceptor, to each other and to the
+ * peers.
  *
  * Next: own-reservation.ts for the acceptor's messages, which arrive through consensus/main-messages.ts.
  */

@@ -1,7 +1,7 @@
 /**
- * This node's side of dry runs: gets reservations for the acceptor, passes its entry of writes to the leader, and reports what
- * has become of that. One entry is in flight at a time. The entry after its base decides it, so it may be sent any number
- * of times.
+ * This node's side of dry runs: gets reservations for the acceptor, passes its entry of writes to the leader, and
+ * reports what has become of that. One entry is in flight at a time. The entry after its base decides it, so it may be
+ * sent any number of times.
  *
  * Next: `offer` in reservations.ts on the leader, through dry-runs.ts. Reports go back to `take` in
  * transactions/logged/dry-runs/queue.ts.
@@ -32,7 +32,7 @@ interface Outstanding {
 interface Flight extends Outstanding {
   readonly data: Uint8Array;
   readonly base: number;
-  /** It may be in some node's log. */
+  /** The entry may be in some node's log. */
   isSent: boolean;
 }
 
@@ -109,7 +109,10 @@ export class OwnReservation {
     post({ type: 'reservation', news: 'granted', base: this.#granted });
   }
 
-  /** Gives up what has waited since before `before`. `reason` starts the error for that which is certainly not done. */
+  /**
+   * Fails the entry and the request for a reservation if they are older than `before`. `reason` starts the error for a
+   * write that was certainly not done.
+   */
   expire(before: number, reason: () => string): void {
     const flight = this.#flight;
     if (flight !== undefined && flight.since < before)

@@ -12,7 +12,7 @@ export interface PendingEntry {
   since: number;
   /** The entry may be in some node's log. */
   isSent: boolean;
-  /** Its clients have been answered with UNKNOWNOUTCOME. */
+  /** The entry's clients have been answered with UNKNOWNOUTCOME. */
   isTimedOut: boolean;
 }
 

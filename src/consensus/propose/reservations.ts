@@ -2,8 +2,8 @@
  * The leader's side of dry runs on a client's node (transactions/logged/dry-runs/queue.ts).
  *
  * An entry of writes is appended only if the log still ends with its base. A node that keeps losing that race asks for a
- * *log reservation*: the leader appends nothing else until that node's entry has come. Reservations only ensure progress. The applier
- * checks the base again, so a late or lost one does no harm.
+ * *log reservation*: the leader appends nothing else until that node's entry has come. Reservations only ensure
+ * progress. The applier checks the base again, so a late or lost one does no harm.
  *
  * Next: proposer.ts. The other side is own-reservation.ts.
  */
@@ -15,7 +15,9 @@ import type { Proposer } from './proposer.js';
 
 /** A reservation ends this many ticks after its base is committed, or after its holder has last renewed it. */
 const OPEN_TICKS = 4;
-/** After a reservation that has run out, its holder gets none for this many ticks. A slow node must not stall the group. */
+/**
+ * After a reservation that has run out, its holder gets none for this many ticks. A slow node must not stall the group.
+ */
 const PENALTY_TICKS = 12;
 /** Forwarded entries beyond this many bytes are dropped during a reservation. Their origins send them again. */
 const HELD_BYTES_MAX = 16 * 1024 ** 2;
@@ -86,7 +88,7 @@ export class Reservations {
     const isHolder = this.#open?.holder === from;
     if (this.#open !== undefined && !isHolder) return this.hold(from, [data]);
     let isTaken = true;
-    // Otherwise its writer learns its fate from the entry that has taken its place.
+    // An entry with an outdated base is dropped. Its node learns that from the entry that has taken its place.
     if (baseOf(data) === raft.lastIndex) {
       isTaken = this.#isTimely(from, data, isHolder) ? proposer.proposeTimed([data]) : proposer.proposeTick();
     }

@@ -35,8 +35,8 @@ export class Progress {
   /** State replicate: appends in flight. */
   readonly inFlight = new InFlight();
   /**
-   * State replicate: limit on bytes in flight. It starts small because reading and sending a full send window to a lagging
-   * node at once would starve other work.
+   * State replicate: limit on bytes in flight. It starts small because reading and sending a full send window to a
+   * lagging node at once would starve other work.
    */
   sendWindowBytes = FIRST_BYTES;
   /** An append is due even without entries, to find out what was lost. */

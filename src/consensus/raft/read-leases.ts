@@ -2,7 +2,7 @@
 import type { NodeId } from './entry.js';
 
 export interface Grant {
-  /** That of the latest grant to the holder. A release must name at least this one. */
+  /** The serial number of the latest grant to the holder. A release with a lower number is ignored. */
   readonly serial: number;
   /** The leader's tick at which the lease has certainly ended. */
   readonly endTick: number;
@@ -27,10 +27,10 @@ export class Grants {
 }
 
 export interface ReadLease {
-  /** It lasts for `ticks` from the start of the follower's tick `since`. */
+  /** The lease lasts for `ticks` from the start of the follower's tick `since`. */
   readonly since: number;
   readonly ticks: number;
-  /** It counts only while the log has this entry of the leader's term. */
+  /** The lease is valid only while the log has this entry of the leader's term. */
   readonly index: number;
 }
 
@@ -39,7 +39,7 @@ export class Holding {
   /** The tick of each unanswered request, oldest first. */
   readonly asked: Map<number, number> = new Map();
   lease: ReadLease | undefined = undefined;
-  /** That of the latest grant that has arrived. */
+  /** The serial number of the latest grant that has arrived. */
   serial = 0;
 
   /** Grants that are on their way are then ignored too. */

@@ -29,7 +29,7 @@ export interface Rules {
   leaseEnd(heard: number, electionTicks: number, marginTicks: number): number;
   /** A read lease ends within the leader's, of whose `left` ticks one has begun. Writes may have to wait for its end. */
   readLeaseTicks(left: number, electionTicks: number): number;
-  /** It counts from the request, because the grant may have been on its way for any time. */
+  /** A read lease starts at the request, because the grant may have been delayed for any time. */
   readLeaseStart(askedTick: number, arrivalTick: number): number;
   /** An entry is committed once a quorum and all holders have it. */
   commitWithHolders(quorumIndex: number, holdersIndex: number): number;

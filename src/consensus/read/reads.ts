@@ -17,11 +17,14 @@ interface PendingRequest {
   /** Covers all reads up to this number. */
   readonly number: number;
   readonly since: number;
-  /** Its first request. The answer to a later one is as good if that is as strict: it too was sent after the reads came. */
+  /**
+   * The id of the first read index request. The answer to a later request also serves, if that is at least as strict,
+   * because it too was sent after the reads arrived.
+   */
   readonly request: number;
   /** The sequence of the last write that the reads must follow, or 0. */
   follows: number;
-  /** Of a strict request: the safe time that the leader has named. */
+  /** The safe time that the leader has named. Set only for a strict request. */
   safeMs?: number;
   /** The read index; -1 until it is known. */
   index: number;

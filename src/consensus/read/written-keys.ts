@@ -33,7 +33,7 @@ const UNITS_BYTES_MAX = 4 * 1024 ** 2;
 const viewOf = ({ buffer, byteOffset, byteLength }: Uint8Array): DataView =>
   new DataView(buffer, byteOffset, byteLength);
 
-/** Its private methods return false if they cannot tell the keys. */
+/** The private methods return false if they cannot determine the written keys. */
 export class WrittenKeys {
   readonly #pending: PendingWrites;
   #index = 0;

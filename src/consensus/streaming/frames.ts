@@ -18,7 +18,7 @@ export interface Wanted {
   readonly limit: number;
 }
 
-/** Its payload is the snapshot's bytes from `offset` on. */
+/** A frame whose payload is the snapshot's bytes from `offset` on. */
 export interface Piece {
   readonly kind: typeof PIECE;
   readonly stream: number;

@@ -36,7 +36,7 @@ interface Stream {
 
 /** A node that needs the entries after its snapshot. */
 interface Recipient {
-  /** It has, or will have, the entries up to this one. */
+  /** The node has, or will have, the entries up to this index. */
   index: number;
   sentBytes: number;
   advancedAt: number;

@@ -83,7 +83,7 @@ export class Call implements CrossShardRequest {
   onProposed: ((isInRound?: boolean) => void) | undefined;
   /** XREADGROUP's group, once `wasLogged`; empty for a long request. It only decides who waits for whom. */
   group: string | undefined;
-  /** The most elements that it takes, once `wasLogged`. */
+  /** The most elements that the call takes, once `wasLogged`. */
   count = 1;
   /** The call has seen a value and made no attempt on it, so it gets one more before it times out. */
   isOwedAttempt = false;
@@ -165,9 +165,9 @@ export class WaitedKey {
   first: Place | undefined;
   last: Place | undefined;
   #length = 0;
-  /** Some client has waited to take from it, and not just to read it. */
+  /** Some client has waited to take elements from the key, and not just to read it. */
   hasTakers = false;
-  /** A write that may add to it has been seen since its first waiter came. */
+  /** A write that may add to the key has been seen since its first waiter came. */
   mayBeFed = false;
   /** Counts of places, by database. */
   readonly waiters: number[] = [0];

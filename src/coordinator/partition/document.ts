@@ -28,13 +28,13 @@ export interface GroupNodeDocument {
   /** Absent without TLS. */
   readonly tlsPort?: number;
   readonly peerAddress: string;
-  /** Its `availability-zone`; absent without one. */
+  /** The node's `availability-zone`; absent without one. */
   readonly zone?: string;
   readonly role: 'leader' | 'follower' | 'learner';
   /** The node is at home in another group. */
   readonly isGuest: boolean;
   readonly isConnected: boolean;
-  /** It answers, but stores no entries. */
+  /** The node answers, but stores no entries. */
   readonly isStalled: boolean;
   readonly isDraining: boolean;
   /** In log entries; null if it is not known. */
@@ -47,7 +47,7 @@ export interface GroupDocument {
   readonly reach: Reach;
   /** Whether this node has a report with the sizes below. They are 0 otherwise. */
   readonly isMeasured: boolean;
-  /** It is the source or the target of a move that has not ended. */
+  /** The group is the source or the target of a move that has not ended. */
   readonly isMoving: boolean;
   readonly nodes: readonly GroupNodeDocument[];
   readonly bins: readonly number[];
@@ -58,7 +58,7 @@ export interface GroupDocument {
   /** From the leader's last report. Each node of the group has all keys and bytes. */
   readonly keys: number;
   readonly bytes: number;
-  /** Its share of its leader's `maxmemory`: all of it, if it has all bins. */
+  /** The group's share of its leader's `maxmemory`. A group with all bins has the whole amount. */
   readonly maxBytes: number;
   readonly requestsPerSecond: number;
 }

@@ -25,7 +25,7 @@ import type { GroupReplica } from './replica.js';
 export const GOSSIP_MS = 1000;
 /** A group whose leader has not reported for this long counts as down. */
 export const DOWN_MS = 4 * GOSSIP_MS;
-/** So many groups are asked in a round, and any whose report is overdue or has failed to come. */
+/** The number of groups asked in a round, besides any whose report is overdue or has failed to come. */
 const ASKED = 9;
 const OVERDUE_MS = 2.5 * GOSSIP_MS;
 /** A report is passed on only if it is this much newer than the asker's. */

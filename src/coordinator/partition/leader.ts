@@ -1,4 +1,4 @@
-/** What a group's leader does besides moves: it keeps the group's log up to date with the map, and reports its load. */
+/** A group leader's duties besides moves: keeping the group's log up to date with the map, and reporting its load. */
 
 import type { Environment } from '../../acceptor/environment.js';
 import { GUESTS_LEVEL } from '../../config/commands/levels.js';

@@ -4,7 +4,7 @@ import type { Client } from '../../acceptor/clients/client.js';
 import type { Command } from '../../config/commands/table.js';
 import type { Config } from '../../config/index.js';
 
-/** What a client may send to a real Sentinel before it asks for the server's mode. */
+/** The commands that a client may send to a real Sentinel before it asks for the server's mode. */
 const SENTINEL_GREETING: ReadonlySet<string> = new Set(['auth', 'hello', 'ping', 'info', 'role', 'sentinel']);
 
 export type AnnouncedRole = 'sentinel' | 'master';

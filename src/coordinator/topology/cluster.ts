@@ -143,7 +143,7 @@ export class Cluster {
   /** Records peers connecting and disconnecting. Called periodically. */
   review(now: number): void {
     const { groups } = this.#options;
-    // Of another group, a node talks to the leader.
+    // In each other group, only the leader counts as linked, because this node talks to the leader.
     const others = (groups.map?.groups ?? []).filter(({ id, isRetired }) => id !== groups.state?.id && !isRetired);
     const linked = [
       ...others.flatMap(({ id, leader }) => (groups.isUp(id) ? leader : [])),

@@ -18,7 +18,7 @@ export class QueuedKey {
 @unmanaged
 class Page {
   next: Page | null;
-  /** Its first key that has not been taken, the end of its keys, and its own end. */
+  /** Addresses of the first key that has not been taken, of the end of the keys, and of the end of the page. */
   first: usize;
   used: usize;
   end: usize;

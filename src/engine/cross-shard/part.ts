@@ -37,7 +37,7 @@ export class Part extends Job {
   isDivided: bool;
   /** A unit's command that has no other shard (unit/open-call.ts). */
   isAlone: bool;
-  /** It is in the list of suspended batches, and no earlier one there needs its keys. */
+  /** The part is in the list of suspended batches (`isListed`), and no earlier batch needs its keys (`isNext`). */
   isListed: bool;
   isNext: bool;
 }

@@ -54,7 +54,7 @@ function isLess(a: Span, b: Span): bool {
   const isNegative = load<u8>(spanData(a)) == MINUS;
   if (isNegative != (load<u8>(spanData(b)) == MINUS)) return isNegative;
   if (spanLength(a) != spanLength(b)) return (spanLength(a) < spanLength(b)) != isNegative;
-  // They differ within their length, so the bytes after them do not matter.
+  // The numbers differ within their length, so the bytes after them do not matter.
   let i: u32 = 0;
   while (load<u64>(spanData(a) + i) == load<u64>(spanData(b) + i)) i += 8;
   return (bswap(load<u64>(spanData(a) + i)) < bswap(load<u64>(spanData(b) + i))) != isNegative;

@@ -125,7 +125,7 @@ export function givePages(): bool {
   if (settleBudget() != BUDGET_GIVE) return false;
   if (freeDeadKeys() || compactOne() || expireFields()) return true;
   s.hasFixedNodes = true;
-  // It may have been asked only for its loose pages.
+  // The shard may have been asked only for its loose pages.
   return settleBudget() == BUDGET_GIVE && evictSome();
 }
 

@@ -8,7 +8,7 @@ import { PAGE } from "../layout/memory";
 import { POLICY_FIFO, POLICY_KIND, POLICY_VOLATILE_FIFO } from "../layout/policy";
 import { POOL_ENTRY, POOLS, state } from "../state";
 
-/** Its queues follow (bands.ts). */
+/** Followed in memory by the pool's queues (bands.ts). */
 @unmanaged
 export class Pool {
   /** POLICY_... with its flags, and the one that the next `setPolicy` puts in force. */

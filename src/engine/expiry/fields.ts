@@ -48,7 +48,7 @@ function purgeItem(item: usize, time: i64, budget: i32): i32 {
   keepOldItem(item);
   noteForIndexes(item);
   stopFieldTimer(item);
-  // It keeps the names for the note. Without memory for it, the event has no fields.
+  // The pinned version keeps the field names for the note. Without memory for the pin, the event has no fields.
   const before: Dict | null = hasFieldListeners() ? pinDict(dict) : null;
   budget = purgeDict(dict, time, budget);
   dictChanged(item);

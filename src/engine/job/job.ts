@@ -40,11 +40,11 @@ export class Job {
   /** Of its steps so far (hot/measure.ts). */
   replyBytes: u32;
   micros: f32;
-  /** It has pinned the values that it reads, so it holds only the keys that its command writes. */
+  /** The job has pinned the values that it reads, so it holds only the keys that its command writes. */
   pinsReads: bool;
   /** See `keepTime`. */
   keepsTime: bool;
-  /** It holds its keys by a table (held-tables.ts). Without memory for that, it holds the whole shard. */
+  /** The job holds its keys by a table (held-tables.ts), or the whole shard if there is no memory for a table. */
   putsMany: bool;
 }
 

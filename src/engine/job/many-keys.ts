@@ -40,7 +40,7 @@ export class EachKeyJob extends Job {
   keyOffset: u32;
   /** Keys from `keyOffset` on. */
   keysLeft: u32;
-  /** Its key table (key-table.ts), or 0. */
+  /** The job's key table (key-table.ts), or 0. */
   keyTable: u32;
   /** The next job that has begun, or 0. */
   next: u32;

@@ -39,7 +39,7 @@ export class Suspended {
   list: u32;
   /** The keys of its first frame, if that holds them by a table (held-tables.ts). */
   table: KeyTable | null;
-  /** Its client has disconnected (abandon.ts). */
+  /** The batch's client has disconnected (abandon.ts). */
   isAbandoned: bool;
   /** See `preventStarvation`. */
   wasOvertaken: bool;

@@ -12,7 +12,7 @@ import { countOrphan } from "../snapshot/allowance";
 export const BLOB_HEADER: u32 = 8;
 /** The undo journal's reference counts this much, so that it can be told from others (unit/journal.ts). */
 export const JOURNAL_REFERENCE: u32 = 0x80000000;
-/** So does a pin of a snapshot's walk. These bits count up to 15 of them. */
+/** A pin of a snapshot's walk adds this much to the reference count. The bits of PINS count up to 15 pins. */
 const PIN: u32 = 0x08000000;
 const PINS: u32 = 15 * PIN;
 

@@ -15,7 +15,7 @@ export const FETCHED: u32 = 1;
 export const STALE: u32 = 2;
 /** A client has been given the right to recache it (the W flag). */
 export const TOKEN_SENT: u32 = 4;
-/** Its key was given in base64. */
+/** The item's key was given in base64. */
 export const BINARY_KEY: u32 = 8;
 /** The other bits of their word are the address of the tag set. */
 export const MARKS: u32 = 15;

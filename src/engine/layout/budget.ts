@@ -7,11 +7,11 @@ export const LIMIT_SHARED: u32 = 0x7fffffff;
 
 /** Answers to a shard's report. The shards are within the budget. */
 export const BUDGET_MET: u32 = 0;
-/** They are over it, and this shard must free pages. */
+/** The shards are over the budget, and this shard must free pages. */
 export const BUDGET_GIVE: u32 = 1;
-/** They are over it, and other shards are freeing pages. */
+/** The shards are over the budget, and other shards are freeing pages. */
 export const BUDGET_WAIT: u32 = 2;
-/** They are over it, and no shard can free a page. */
+/** The shards are over the budget, and none can free a page. */
 export const BUDGET_STUCK: u32 = 3;
 
 /** The margin (memory/margin.ts) is 1/MARGIN_SHARE of `maxmemory`, and at least 8 MiB. */

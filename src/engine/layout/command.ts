@@ -74,7 +74,7 @@ export const COMMAND_SPLIT_ARRAY: u32 = 64;
 export const COMMAND_NO_AUTH: u32 = 128;
 /** Inherently slow, so it always takes the ring lane. */
 export const COMMAND_SLOW: u32 = 256;
-/** Its cursor names the shard. */
+/** The command's cursor names the shard. */
 export const COMMAND_CURSOR: u32 = 512;
 /** Refused until all writes acknowledged before the server started have been loaded. */
 export const COMMAND_NOT_LOADING: u32 = 1024;

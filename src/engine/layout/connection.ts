@@ -66,7 +66,7 @@ export const CONN_QUEUEING: u32 = 2048;
 export const CONN_CLUSTERED: u32 = 4096;
 /** The acceptor sees each of its requests for other groups: the framer forwards none. */
 export const CONN_SCREENED: u32 = 8192;
-/** Its database is the leaderless one: the framer stages none of its requests. */
+/** The connection has selected the leaderless database, so the framer stages none of its requests. */
 export const CONN_LEADERLESS: u32 = 16384;
 /** The current request has external arguments. */
 export const CONN_EXTERNALS: u32 = 32768;

@@ -4,23 +4,23 @@
  * Compiled by `tsc` and by `asc`.
  */
 
-/** It edits a string: extends it up to an offset among its arguments, and copies it if it is shared. */
+/** The command edits a string: extends it up to an offset among its arguments, and copies it if it is shared. */
 export const GROWTH_EDIT: u32 = 1;
-/** It stores at most its largest source. */
+/** The command stores at most its largest source. */
 export const GROWTH_COPY: u32 = 2;
-/** It stores a value computed from all its sources. */
+/** The command stores a value computed from all its sources. */
 export const GROWTH_COMPUTED: u32 = 3;
-/** It gives values other keys, which copies them only between shards. */
+/** The command gives values other keys, which copies them only between shards. */
 export const GROWTH_MOVE: u32 = 4;
-/** Its options can add any number of other values for each element of its source. */
+/** The command's options can add any number of other values for each element of its source. */
 export const GROWTH_SORT: u32 = 5;
-/** It unpacks its third argument. */
+/** The command unpacks its third argument. */
 export const GROWTH_PAYLOAD: u32 = 6;
-/** It moves one element to its second key. That takes no more memory, but the value may be copied next. */
+/** The command moves one element to its second key. That takes no more memory, but the value may be copied next. */
 export const GROWTH_ELEMENT: u32 = 7;
-/** It sets bits of a Bloom filter, whose size it does not show. */
+/** The command sets bits of a Bloom filter, whose size the arguments do not show. */
 export const GROWTH_BITS: u32 = 8;
-/** It puts a JSON value at every place that the path after each key selects. */
+/** The command puts a JSON value at every place that the path after each key selects. */
 export const GROWTH_PATH: u32 = 9;
 
 /** Without a measurement, no value counts as smaller than this. */

@@ -17,7 +17,7 @@ export const JSON_CALLS_MAX: u32 = 400;
 export const JSON_NESTING_MAX: u32 = 32;
 /** Instructions of a compiled regular expression. */
 export const PATTERN_SIZE_MAX: u32 = 4096;
-/** Its groups inside one another. */
+/** Nesting depth of a regular expression's groups. */
 export const PATTERN_DEPTH_MAX: u32 = 32;
 /** Values that the paths of a command may select. */
 export const JSON_MATCHES_MAX: u32 = 1024 * 1024;

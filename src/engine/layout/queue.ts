@@ -33,5 +33,5 @@ export const QUEUED_HEADER: u32 = 24;
 export const QUEUEING_NEVER: u32 = 1;
 /** Only the acceptor can tell whether it may be queued. */
 export const QUEUEING_CHECKED: u32 = 2;
-/** It may use any shard, whatever its keys. */
+/** The command may use any shard, whatever its keys. */
 export const QUEUEING_EVERYWHERE: u32 = 4;

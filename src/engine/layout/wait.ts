@@ -11,7 +11,7 @@ export const WAITED_KEYS: u32 = 0;
 export const DIVERTED_WRITES: u32 = 4;
 export const DIVERTS_NONE: u32 = 0;
 export const DIVERTS_ALL: u32 = 1;
-/** Those that may wake a waiter, which the host decides. */
+/** Only the writes that may wake a waiter, which the host decides. */
 export const DIVERTS_WAKING: u32 = 2;
 /** u64: the hash that a NOTE_READY has in place of a key. */
 export const SIGNALLED_HASH: u32 = 64;

@@ -41,7 +41,7 @@ export function largestRun(): f64 {
   return <f64>min<u64>(state().largestRunBytes, plainBytes());
 }
 
-/** It leaves out the item itself. */
+/** The result excludes the bytes of the item itself. */
 export function largestValue(): f64 {
   return <f64>min<u64>(state().largestBytes, plainBytes());
 }

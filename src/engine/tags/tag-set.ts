@@ -8,7 +8,7 @@ import { free, sizeOf } from "../memory/heap";
 import { state } from "../state";
 import { addLink, findOrAddTag, hasChangedSinceCut, Link, removeLink, Tag, weightOfTag } from "./tag";
 
-/** Its links follow. Its size is a multiple of 16, so that its address leaves four bits for the marks. */
+/** Followed in memory by its links. The size is a multiple of 16, so the address leaves four bits for the marks. */
 @unmanaged
 export class TagSet {
   /** `state().tagClock` when it was made. */

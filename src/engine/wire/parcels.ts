@@ -19,7 +19,7 @@ export class Parcels {
 @unmanaged
 class OpenParcel {
   parcel: u32;
-  /** Its last batch, and the batch of the entry which that one's frames came from. */
+  /** The parcel's last batch, and the batch of the log entry from which its frames came. */
   batch: u32;
   source: u32;
 }

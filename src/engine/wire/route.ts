@@ -109,7 +109,7 @@ export function routeRequest(connection: usize): u32 {
     // The command is slow or replies in parts, so the acceptor drives it, even with one shard.
     return localSealed(connection, LOCAL_SPREAD);
   } else if (f.routes != 0 && (flags & COMMAND_ANYWHERE) == 0 && !takesKeys(entry)) {
-    // It may concern all groups.
+    // A command without keys may concern all groups.
     return localSealed(connection, LOCAL_SPREAD);
   } else if ((flags & COMMAND_CURSOR) != 0) {
     const cursor = cursorOf(frameAt + FRAME_HEADER);

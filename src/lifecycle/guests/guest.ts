@@ -45,7 +45,7 @@ export class Guest {
   #hostLog: Durability | undefined;
   /** The version of the host's options that it has. */
   #version = -1;
-  /** Its own map when it last heard the host's. A snapshot replaces it with an older one. */
+  /** The guest's map when it was last told the host's. A snapshot may replace the guest's map with an older one. */
   #toldMap: ClusterMap | undefined;
 
   static async start(group: GroupId, place: Place, host: Server, options: ServerOptions): Promise<Guest> {

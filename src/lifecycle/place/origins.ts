@@ -20,7 +20,7 @@ export class OriginWatch {
   readonly #place: () => Place | undefined;
   /** By their text, the addresses that are not due, and until when. */
   readonly #trusted = new Map<string, number>();
-  /** Those that are left of the present pass. */
+  /** The addresses that remain in the current pass. */
   #due: HostPort[] = [];
   #dueAt = 0;
   #isClosed = false;

@@ -16,9 +16,9 @@ export interface Refused {
 }
 
 /**
- * Answers a ReservationAction. `granted`: the log ends with `base`, which has been dispatched. `refused`: no reservation has come in
- * time. `decided`: the entry after `base` has been applied, whether it was the proposed one or not. `failed`: that is not
- * known, or the proposed one will never be in the log.
+ * Answers a ReservationAction. `granted`: the log ends with `base`, which has been dispatched. `refused`: no
+ * reservation has come in time. `decided`: the entry after `base` has been applied, whether it was the proposed one or
+ * not. `failed`: that is not known, or the proposed one will never be in the log.
  */
 export type ReservationNews = { readonly type: 'reservation' } & (
   | { readonly news: 'granted' | 'decided'; readonly base: number }
@@ -198,7 +198,7 @@ export interface LogLine {
   readonly level: 'verbose' | 'notice' | 'warning';
   readonly message: string;
   readonly fields: Readonly<Record<string, string | number>>;
-  /** It says that this node was removed from its group. */
+  /** The message says that this node was removed from its group. */
   readonly isRemoval?: boolean;
 }
 

@@ -11,7 +11,7 @@ export interface Genesis {
   /** 40 hexadecimal digits. */
   readonly clusterId: string;
   readonly hashKey: readonly [bigint, bigint];
-  /** Those of the first leader. They hold only for entries that do not record their own (log-entry.ts). */
+  /** The first leader's settings. They apply only to entries that do not record their own (log-entry.ts). */
   readonly shards: number;
   readonly databases: number;
   /** The feature level (commands/levels.ts). In a snapshot, the level as of its last entry. */

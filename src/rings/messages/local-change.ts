@@ -22,7 +22,7 @@ export interface LocalChange {
   /** A name, because the numbers of acceptor commands differ between versions. */
   readonly command: string;
   readonly args: readonly Uint8Array[];
-  /** Its FRAME_BOUND. */
+  /** The command's FRAME_BOUND. */
   readonly bound?: number | undefined;
 }
 

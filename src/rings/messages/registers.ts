@@ -23,7 +23,7 @@ export interface RegisterCommand {
   readonly protocol: number;
   /** What a script's calls may do; undefined if the user is unrestricted. */
   readonly rules?: KeyRules | undefined;
-  /** Those of a script's first line (transactions/runner/flags.ts). */
+  /** The flags of a script's first line (transactions/runner/flags.ts). */
   readonly flags?: number | undefined;
 }
 

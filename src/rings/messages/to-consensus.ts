@@ -22,8 +22,8 @@ interface LocalDone {
 }
 
 /**
- * Steps of a dry run (consensus/propose/own-reservation.ts): asks for a reservation, keeps it while a long script runs, gives it up,
- * or proposes the entry of writes, with or without one.
+ * Steps of a dry run (consensus/propose/own-reservation.ts): asks for a reservation, keeps it while a long script runs,
+ * gives it up, or proposes the entry of writes, with or without one.
  */
 export type ReservationAction = { readonly type: 'reservation' } & (
   | { readonly action: 'ask' | 'renew' | 'release' }

@@ -39,9 +39,9 @@ export interface CrossShardRequest extends Pick<BatchHeader, 'flags' | 'database
   /** Each frame has only its own shard's keys. */
   readonly isDivided: boolean;
   readonly writes: boolean;
-  /** It is the attempt of a blocking command. */
+  /** The request is an attempt of a blocking command. */
   readonly mayWait?: boolean;
-  /** Although it writes, it must not start any more. */
+  /** The request must not start any more, even though it writes. */
   readonly isWithdrawn?: boolean;
 }
 
@@ -99,7 +99,7 @@ export class CrossShardCommand implements ShardLinks {
     for (let i = 0; i < frames.length; i++) this.ports[i] = ports[(frames[i] as FramedPart).shard] as ShardPort;
   }
 
-  /** It has started or waits in line, so later commands on its keys follow it. */
+  /** The command has started or waits in line, so later commands on its keys follow it. */
   get isPlaced(): boolean {
     return this.#loaded === this.ports.length;
   }

@@ -50,7 +50,7 @@ export class ShardLocks {
       if (port.isLongLocked) continue;
       const wasAwaited = port.lock.isHandedOver;
       port.unlock();
-      // Its thread may have been woken meanwhile, and gone back to sleep.
+      // The shard's thread may have woken while the lock was held, and gone back to sleep.
       if (wasAwaited && (port.queuedBytes !== 0 || !port.committed.isEmpty)) port.wake();
     }
   }

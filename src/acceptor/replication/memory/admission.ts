@@ -257,7 +257,7 @@ export class Admission {
    * each source may have grown.
    */
   takeTolerance(copies: number, admitted: number): number {
-    // Its own results do not add to its sources.
+    // A write's results do not enlarge its own sources, so its reserved bytes are left out.
     this.#reserved -= admitted;
     const tolerance = this.#options.server.acceptor.engine.exports.chargeCopies(copies);
     this.#reserved += admitted;

@@ -90,7 +90,7 @@ interface Value extends Source {
   size: number;
   /** At most this many stored values have gone into it. */
   origins: number;
-  /** What the estimate includes for this key. A later result replaces an earlier one. */
+  /** Bytes that the estimate includes for this key. A later result replaces an earlier one. */
   counted: number;
 }
 
@@ -111,9 +111,12 @@ export class Growth {
   /** The size by which the engine can check the last command (engine/command/bound.ts), if it needs that. */
   bound: number | undefined;
   readonly boundedFrames: BoundedFrame[] = [];
-  /** Those in which the counted commands run. */
+  /** The databases in which the counted commands run. */
   readonly databases = new Set<number>();
-  /** Those between which they have carried values. A key of one may have the value that it had in any other. */
+  /**
+   * The databases between which the counted commands have carried values. A key in one of these databases may have the
+   * value that it had in any other.
+   */
   readonly #joined = new Set<number>();
   /** One of the counted commands is refused when memory is full. */
   needsMemory = false;
@@ -218,7 +221,7 @@ export class Growth {
       bytes = Math.min(sources * largest, total) + this.#inputBytes + found;
     }
     this.bytes += bytes;
-    // Its destination is not known.
+    // The command's destination is not known.
     this.#largestFrame = Math.max(this.#largestFrame, bytes);
   }
 

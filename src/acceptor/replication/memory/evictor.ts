@@ -96,7 +96,7 @@ export class Evictor {
   /** The data and the writes in flight at the last check, and whether there were any such writes. */
   #checkedBytes = 0;
   #hadUnanswered = true;
-  /** A dry run is in progress. What it has stored may be undone, so it must not evict keys or close the gate. */
+  /** A dry run is in progress. Its writes may be rolled back, so they must not cause evictions or close the gate. */
   isPaused = false;
   /** Number of eviction rounds, for tests and diagnostics. */
   rounds = 0;
@@ -178,7 +178,7 @@ export class Evictor {
     const mayStart = this.#evicts && this.#exhausted.size < ports.length && leads();
     const overshoot = overshootOf(budget);
     const target = budget - (mayStart ? this.#gaps.toFree(ports, budget, overshoot / 2) : 0);
-    // What a database must evict anyway costs the others no keys.
+    // Bytes that a database must evict for its own limit are subtracted, so that other databases lose no keys for them.
     const over = total - this.#checkDatabases() - target;
     if (mayStart && over > 0) this.#spread(over + this.#spareOf(budget));
     else if (total > budget) for (const port of ports) this.#freeGarbage(port);

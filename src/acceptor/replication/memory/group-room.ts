@@ -29,7 +29,7 @@ interface Report {
   /** The data of all shards, and of the fullest. */
   readonly total: number;
   readonly fullest: number;
-  /** What every shard can still take, and how much of that in one piece. */
+  /** Bytes that every shard can still take: in total, and as one contiguous block. */
   readonly room: number;
   readonly run: number;
   /** The data that its machine can keep. Infinite for a node of an earlier release, which does not tell. */
@@ -62,7 +62,7 @@ export class GroupRoom {
   constructor(options: GroupRoomOptions) {
     this.#options = options;
     options.peers.answer(ROOM, () => {
-      // It applies no more writes, so it limits none.
+      // A node that is too small applies no more writes, so its memory must not limit the group.
       if (options.gate.isTooSmall) return new Uint8Array(0);
       const sizes = options.ports.map(dataBytes);
       const total = sizes.reduce((sum, size) => sum + size, 0);
@@ -105,7 +105,7 @@ export class GroupRoom {
     return pages * PAGE;
   }
 
-  /** Takes the other members that are connected. One that connects may have another machine than before. */
+  /** Takes the other members that are connected. A member that reconnects may be on a different machine. */
   noteMembers(ids: readonly string[]): void {
     if (ids.join() === this.#members.join()) return;
     this.#members = ids;

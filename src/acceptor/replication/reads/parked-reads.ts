@@ -27,7 +27,7 @@ interface Parked {
   /** The safe time that their release brings. */
   readonly safeMs: number;
   readonly senders: readonly Connection[];
-  /** It needs the newest data even if clients may read stale data. */
+  /** The reads need the newest data even if clients may read stale data. */
   readonly needsNewest: boolean;
   readonly settles: Settle[];
 }
@@ -56,7 +56,7 @@ export class ParkedReads {
   readonly #parked: Parked[] = [];
   readonly #allowed: ReadsAllowed[] = [];
   readonly #latest = new Map<Connection, Settle[]>();
-  /** Those of `afterReads`. */
+  /** The callbacks of `afterReads` that are still waiting. */
   readonly #callbacks = new Set<() => void>();
   #number = 0;
   /** The last reads that need more than the lease. Until they are released, so do all later ones. */

@@ -96,7 +96,7 @@ export class StagedReads {
   }
 
   /**
-   * Lets this turn's reads run, which need no read index. Those of several shards may still have to wait for a pause of
+   * Lets this turn's reads run, which need no read index. Reads of several shards may still have to wait for a pause of
    * the log.
    */
   admit(staged: StagedExchanges): void {

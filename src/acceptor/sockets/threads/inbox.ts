@@ -22,7 +22,7 @@ export class Inbox implements Reader {
   /** The wait ends with the last thread, because it would keep a closed server from being collected. */
   remove(thread: IoThread): void {
     this.#threads = this.#threads.filter((other) => other !== thread);
-    // It may have died in the middle of ringing, which would leave the doorbell off for the others.
+    // The thread may have died while ringing, which would leave the doorbell off for the other threads.
     this.bells.doorbell.announce();
     this.bells.doorbell.ring();
     if (this.#threads.length !== 0) return;

@@ -27,7 +27,7 @@ const SEND_WINDOW_BYTES = 2 * CONFIRM_OUTPUT_BYTES;
 /** A socket that is destroyed with nothing buffered has this long to write what counted as sent. */
 const LINGER_MS = 10_000;
 
-/** What a socket needs of its thread. */
+/** The operations of an I/O thread that its sockets use. */
 export interface Carrier {
   signal(kind: number, id: number, value?: number): void;
   /** Returns false if the ring is full. Then the bytes are kept, and the socket's `copied` is called later. */
@@ -160,7 +160,7 @@ export class ThreadSocket extends EventEmitter implements ClientSocket {
   }
 
   resume(): void {
-    // Not at once: the caller may be using the read buffer.
+    // Waiting input is passed on later, because the caller may be using the read buffer.
     if (this.#isPaused && this.#waiting.length !== 0) setImmediate(() => this.#passWaiting());
     this.#isPaused = false;
   }

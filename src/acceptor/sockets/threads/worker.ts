@@ -35,7 +35,7 @@ export interface IoThreadData {
 const FULL_MS = 0.2;
 /** Buffers that slow clients have needed are freed after one to two such intervals. */
 const TRIM_MS = 10_000;
-/** So many bytes, sent or confirmed, count as one more request, so that a long value does not wait for a batch. */
+/** This many bytes, sent or confirmed, count as one more request, so that a long value does not wait for a batch. */
 const BYTES_PER_REQUEST = 1024;
 
 class Sockets implements Shared {

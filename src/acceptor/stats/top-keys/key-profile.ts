@@ -50,7 +50,7 @@ export class KeyProfile {
     return this.#ended === undefined;
   }
 
-  /** Its length so far, and the CPU time of the whole process in it. */
+  /** The profile's duration so far, and the CPU time of the whole process during it. */
   get span(): { readonly durationMs: number; readonly usage: NodeJS.CpuUsage } {
     const durationMs = Math.min(this.#elapsed() - this.#since, this.options.durationMs);
     return this.#ended ?? { durationMs, usage: process.cpuUsage(this.#usageBefore) };

@@ -41,7 +41,9 @@ export class Replay {
   #lastDue = 0;
   #nextDue = Number.POSITIVE_INFINITY;
   #isFull = false;
-  /** When the requests in flight last fell below their limit. Waiting for that is the server's doing, and no lateness. */
+  /**
+   * When the requests in flight last fell below their limit. Waiting for that is the server's doing, and no lateness.
+   */
   #roomSince = 0;
   #isAborted = false;
 

@@ -63,7 +63,7 @@ export class WholeDatabase {
   readonly #ready = new Fifo<{ readonly steps: Steps<string>; readonly done: (reply: string) => void }>();
   /** Marks the cursors of this process. */
   readonly #tag: number;
-  /** Of the current slice. */
+  /** The work done in the current slice, counted in bytes. */
   #bytes = 0;
 
   constructor(parts: DatabaseParts) {

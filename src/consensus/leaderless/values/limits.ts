@@ -1,4 +1,4 @@
-/** What one command may cost. It runs on the consensus thread, which sends no heartbeats meanwhile. */
+/** Limits on the cost of one command, which blocks the consensus thread and its heartbeats while it runs. */
 import { Abort } from '../../../coordinator/transactions/session/abort.js';
 
 export const LENGTH_MAX: number = 512 * 1024;

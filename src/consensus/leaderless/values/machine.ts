@@ -27,7 +27,7 @@ const DIGEST: Callable = {
   ...(findCallable(['type']) as Callable),
   command: commandById(commandId('_digest')) as Command,
 };
-/** What an argument counts for beside its bytes. */
+/** Overhead that is charged for each argument, in addition to its length. */
 const ARGUMENT_BYTES = 8;
 const UNREADABLE = '-ERR this value was written by a later version of the server\r\n';
 const UNSUPPORTED = '-ERR this command is not available in the leaderless database\r\n';

@@ -20,7 +20,7 @@ type Context = CommandContext<Parts>;
 const STRICT = 'STRICT';
 const INVALID_PERIOD = new Failure('ERR the period must be a positive number of milliseconds');
 
-/** What the requests of one server share. */
+/** The state that all CACHE.BLEASE requests of one server share. */
 class Leases {
   readonly waiter = new LoadWaiter(after);
   readonly #server: Parts;

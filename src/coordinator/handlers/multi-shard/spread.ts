@@ -53,7 +53,7 @@ function askAll(context: CommandContext<Parts>, onWritten?: () => Promise<void>)
     if (results.every(({ error }) => error === undefined)) await onWritten?.();
     return results;
   };
-  // It may have to wait on some shards only, and a snapshot must not start then.
+  // The write may wait on some shards after others have applied it, and a snapshot must not start in between.
   return context.isLogged === true ? write() : server.longChanges.make(write);
 }
 

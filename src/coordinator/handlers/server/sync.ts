@@ -34,7 +34,7 @@ const STALLED_TICKS = 60;
 interface Announced {
   isReplica?: boolean;
   wantsSnapshotOnly?: boolean;
-  /** It takes a snapshot between two marks, in place of one after its length. */
+  /** `capa eof`: the client accepts a snapshot between two EOF marks, without a length prefix. */
   takesMarks?: boolean;
   /** All that the snapshot should contain: 'functions', or '' for nothing. */
   filter?: string;

@@ -8,7 +8,7 @@ const MAX_STRING_LENGTH = 500 * 2 ** 20;
 export const STRING_BYTES = 32;
 const THROW_STEPS = 200;
 
-/** Not an Error, which would capture a JavaScript stack trace. */
+/** A raised Lua error. It does not extend Error, which would capture a JavaScript stack trace. */
 export class LuaError {
   /** The Lua value that was raised. */
   readonly value: unknown;

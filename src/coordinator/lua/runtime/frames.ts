@@ -19,7 +19,7 @@ export interface Site {
   readonly second: ValueName | undefined;
 }
 
-/** What a frame runs. */
+/** Describes the code that a call frame runs. */
 export interface Code {
   /** The chunk's name as given, such as `@user_script`. */
   readonly source: string;

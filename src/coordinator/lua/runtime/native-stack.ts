@@ -8,7 +8,7 @@ import { meter } from './meter.js';
 export const SMALL_FRAME_VARIABLES = 100;
 export const SHALLOW_DEPTH = 80;
 export const SHALLOW_LARGE_DEPTH = 6;
-/** Of all active calls. */
+/** The most arguments of all active calls together before `goDeep` is called. */
 export const SHALLOW_ARGUMENTS = 8000;
 const SHALLOW_NESTING = 200;
 

@@ -1,7 +1,7 @@
-/** What belongs to the current run. One thread has one run at a time. */
+/** The state of the current Lua run. A thread has one run at a time. */
 import { type LuaOpaque, LuaTable } from './table.js';
 
-/** What a program can reach. Runs can share a realm if its tables are read-only. */
+/** The global environment of a program. Runs can share a realm if its tables are read-only. */
 export interface Realm {
   readonly globals: LuaTable;
   readonly stringMetatable: LuaTable | undefined;

@@ -5,7 +5,7 @@ import { step } from './meter.js';
 import { state } from './state.js';
 import { type LuaOpaque, type LuaResults, LuaTable, type LuaValue } from './table.js';
 
-/** What a function without results returns; undefined would be one nil. */
+/** The return value of a function without results; undefined would be one nil. */
 export const NONE: LuaValue[] = [];
 
 /** The most values that a native function returns. */

@@ -27,11 +27,11 @@ export interface FunctionBody {
   usesVarargs: boolean;
   hasCalls: boolean;
   hasFunctions: boolean;
-  /** Its length, including inner functions. */
+  /** The function's length in tokens, including inner functions. */
   tokens: number;
   /** The number of its variables that inner functions use. */
   captured: number;
-  /** What a call costs. */
+  /** The steps that are charged for each call. */
   steps: number;
   block: Statement[];
 }
@@ -74,7 +74,7 @@ export interface Branch {
 
 export interface Loop {
   readonly block: Statement[];
-  /** What an iteration costs. */
+  /** The steps that are charged for each iteration. */
   readonly steps: number;
 }
 

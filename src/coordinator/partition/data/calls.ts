@@ -1,4 +1,4 @@
-/** What the modules of this folder share: their parts, and their way of calling the engine (engine/bins). */
+/** The dependencies of this folder's modules, and their helpers for calling the engine (engine/bins). */
 
 import type { CallOptions } from '../../../acceptor/internal/internal-requests.js';
 import type { InternalResult } from '../../../acceptor/internal/internal-result.js';

@@ -20,7 +20,7 @@ const HEADER = { connection: 0, exchange: 0, flags: 0, database: 0, protocol: PR
 
 export interface LongEntry {
   readonly data: Uint8Array;
-  /** Its only batch, within `data`. */
+  /** The entry's only batch, within `data`. */
   readonly batch: Uint8Array;
 }
 

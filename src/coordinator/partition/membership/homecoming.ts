@@ -11,7 +11,7 @@ import type { MembershipParts } from './own-group.js';
 
 /** How long the resident must have been fit to lead, by its relapses in a row. It is also the pause after an attempt. */
 const PATIENCE_MS = [2000, 15_000, 60_000, 300_000] as const;
-/** It is a relapse to lose the lead within this time, or within twice the patience that has led to it. */
+/** Losing leadership within this time of regaining it, or within twice the current patience, counts as a relapse. */
 const RELAPSE_MS = 60_000;
 /** A longer pause between reviews means that this node has stood still. */
 const STALL_MS = 1500;

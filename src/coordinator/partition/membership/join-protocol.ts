@@ -18,9 +18,9 @@ export interface JoinRequest {
   /** The settings that all nodes must share. */
   readonly clusterName: string;
   readonly databases: number;
-  /** Its `cluster-storage`. Earlier releases know only `disk`. */
+  /** The joining node's `cluster-storage`. Earlier releases know only `disk`. */
   readonly storage?: string;
-  /** Its `availability-zone`. Earlier releases leave this out. */
+  /** The joining node's `availability-zone`. Earlier releases leave this out. */
   readonly zone?: string;
   /** The cluster that it has been in, or ''. */
   readonly cluster: string;

@@ -88,7 +88,7 @@ export class Admission {
   }
 
   #begin({ name }: JoinRequest, { groups, isAutomatic, awaitsNode }: View, { cluster }: ClusterMap): JoinReply {
-    // Not only new nodes ask to join: so do the members that the first group has released.
+    // Join requests come from new nodes, and also from members that the first group has released.
     if (isAutomatic && groups.filter(hasData).length === 1 && (groups.length === 1 || !awaitsNode)) {
       this.#parts.log.warning('With this node, the keys will be spread over groups', {
         node: name,

@@ -34,7 +34,7 @@ export class LogCheck {
     own.onChange(() => this.#note());
   }
 
-  /** Whether this node may act as a leader. One that is behind the map would take over its bins without their keys. */
+  /** Whether this node may act as a leader. A node that is behind the map would take over bins without their keys. */
   get isClear(): boolean {
     return this.#phase === 'passed' && !this.#isBehind;
   }

@@ -1,4 +1,7 @@
-/** Whether a group is lost. One that is only cut off goes on serving, so to forget it would give its bins two owners. */
+/**
+ * Decides whether a group is lost. A group that is only cut off goes on serving, so forgetting it would give its bins
+ * two owners.
+ */
 
 import { ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
 import { isGuest } from '../../../rings/messages/guest-address.js';

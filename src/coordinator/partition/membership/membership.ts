@@ -21,7 +21,7 @@ export class Membership {
   isBeginning = false;
   /** The cluster no longer has this node. */
   hasLeft = false;
-  /** That is for good, because an operator has drained it. */
+  /** The node has left permanently, because an operator has drained it. */
   isDrained = false;
   readonly #parts: MembershipParts;
   readonly #own: OwnGroup;

@@ -53,7 +53,7 @@ export class Seniority {
   readonly #parts: MembershipParts & Pick<TrackingParts, 'tracking'>;
   /** Where it has met an older cluster. An address stays while nothing answers there: its node may only be cut off. */
   older: readonly HostPort[] = [];
-  /** Of this node's cluster. */
+  /** When this node's cluster was founded, in Unix milliseconds. */
   foundedAt = 0;
   /** Set while the node has a place. */
   describe: (() => Omit<Origin, 'foundedAt' | 'older'>) | undefined;

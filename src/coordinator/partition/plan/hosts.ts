@@ -9,11 +9,11 @@ const OVERFILL = 1.1;
 export interface Host extends Zoned {
   readonly name: string;
   readonly peerAddress: string;
-  /** Its `maxmemory`. */
+  /** The node's `maxmemory`. */
   readonly maxBytes: number;
   /** The number of its groups, without orphans. The aim is the view's `seats`, at most. */
   seats: number;
-  /** Of all its groups. */
+  /** The data of all the node's groups together. */
   bytes: number;
   /** The members that its own group lacks. */
   readonly lacking: number;

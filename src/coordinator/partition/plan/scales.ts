@@ -20,7 +20,7 @@ export interface Holder {
   /** 0: no limit. */
   readonly maxBytes: number;
   readonly hasGuests: boolean;
-  /** It is to end up without bins. */
+  /** The group is to end up without bins. */
   readonly isEmptied: boolean;
 }
 
@@ -75,7 +75,7 @@ export class Scales {
     return this.#shares.get(id) ?? 0;
   }
 
-  /** What the group has beyond its share; negative if it has less. */
+  /** The group's load beyond its share; negative if it has less. */
   excessOf(holder: Holder): Weights {
     const share = this.shareOf(holder);
     return holder.bins.reduce((sum, bin) => add(sum, this.weightOf(bin)), [-share, -share, -share] as Weights);

@@ -1,4 +1,4 @@
-/** What a group's leader does next about its members. Each leader decides for its own group, from the same view. */
+/** Chooses a group's next membership change. Each leader decides for its own group, from the same view. */
 import { guestAddress, isGuest } from '../../../rings/messages/guest-address.js';
 import { groupToJoin, isCrowded, isDownResident, seatingOf, sharesZone } from './seats.js';
 import {

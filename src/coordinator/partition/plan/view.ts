@@ -21,11 +21,11 @@ const SILENT_LEARNER_MS = 30_000;
 
 export interface NodeView extends GroupNode, Zoned {
   readonly isConnected: boolean;
-  /** Its group's leader has no connection to it. While the group is down, a node is neither this nor connected. */
+  /** The group's leader has no connection to the node. While the group is down, this and `isConnected` are false. */
   readonly isSilent: boolean;
-  /** It is connected, and not stalled. */
+  /** The node is connected, and not stalled. */
   readonly isWorking: boolean;
-  /** It is being drained, has been silent for too long, or is stranded. */
+  /** The node is being drained, has been silent for too long, or is stranded. */
   readonly isLeaving: boolean;
   /** A guest whose node has come back at another address, and so with an empty disk. */
   readonly isStranded: boolean;

@@ -4,7 +4,10 @@ import type { BinExport, Clock } from './ports.js';
 
 /** The bins close once no more than this many changed keys are left. */
 const FEW_CHANGES = 64;
-/** Or after this many chunks that did not reduce them: the writers are faster, and closing stops them. */
+/**
+ * The bins also close after this many chunks that did not reduce the changed keys: the writers are faster than the
+ * copy, and closing stops them.
+ */
 const STALLED_CHUNKS = 8;
 /** For the rate, a key counts as at least this many bytes: small keys cost more CPU time than their size says. */
 const KEY_BYTES_MIN = 512;

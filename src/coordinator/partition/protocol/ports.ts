@@ -1,4 +1,4 @@
-/** What the move protocol needs from a node. The server and the simulation each provide it. */
+/** The interfaces between the move protocol and a node. The server and the simulation each implement them. */
 import type { Change } from './changes.js';
 import type { ClusterMap } from './map.js';
 import type { GroupState, MoveId, Outgoing } from './state.js';

@@ -1,4 +1,4 @@
-/** What a group's leader tells others about its load. Reports are never stored, and decide nothing about safety. */
+/** The load report that a group's leader sends to other nodes. Reports are never stored, and do not affect safety. */
 import type { GroupId } from './map.js';
 import type { MoveId, MovePhase } from './state.js';
 
@@ -49,7 +49,7 @@ export interface GroupReport {
   readonly maxBytes: number;
   /** Whether its feature level allows guests. Earlier releases leave this out. */
   readonly knowsGuests?: boolean;
-  /** Its feature level. Earlier releases leave this out. */
+  /** The group's feature level. Earlier releases leave this out. */
   readonly level?: number;
   /** The log's commit index. Earlier releases leave this out. */
   readonly commit?: number;

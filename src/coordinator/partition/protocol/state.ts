@@ -1,4 +1,4 @@
-/** What the replicas of a group share about the partitioning. Only changes in its log alter it (changes.ts). */
+/** A group's replicated partitioning state. Only changes in the group's log alter it (changes.ts). */
 import {
   BIN_ABSENT,
   BIN_IMPORTING,

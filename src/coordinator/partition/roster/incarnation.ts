@@ -9,7 +9,7 @@
 import type { GroupId } from '../protocol/map.js';
 import { hasMember, type Proposal, quorumOf, type Report, type Roster, type Vote } from './roster.js';
 
-/** Others wait this many times as long as a lease lasts, because clocks drift. */
+/** Other members wait this multiple of a lease's duration, because clocks drift. */
 const DRIFT = 1.15;
 
 export class Incarnation {
@@ -20,7 +20,7 @@ export class Incarnation {
   readonly #since: number;
   /** Undefined until one lists it. */
   roster: Roster | undefined;
-  /** It has been expelled, or has given up. Its servers never serve again. */
+  /** The incarnation has been expelled, or has given up. Its servers never serve again. */
   hasEnded = false;
   #promised = 0;
   accepted: Proposal | undefined;

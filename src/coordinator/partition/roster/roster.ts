@@ -12,7 +12,7 @@ export interface Member {
   /** Random, and new for each incarnation. */
   readonly id: string;
   readonly name: string;
-  /** Its client port. */
+  /** The address of the member's client port. */
   readonly address: HostPort;
 }
 
@@ -30,7 +30,7 @@ export interface Roster {
   readonly heir: GroupId;
 }
 
-/** What a node knows of its servers. */
+/** A node's account of the groups that its servers belong to. */
 export interface Holdings {
   /** The groups whose logs it has and expects to go on, and those of them that it leads. */
   readonly logs: readonly GroupId[];
@@ -47,15 +47,18 @@ export interface Report extends Holdings {
   readonly self: Member;
   /** The options that all nodes must share. */
   readonly options: Readonly<Record<string, string>>;
-  /** Its `replicas` option; 0 if that is not set. */
+  /** The sender's `replicas` option; 0 if that is not set. */
   readonly replicas: number;
-  /** Of its roster: '' and 0 without one. The roster itself is sent only to a node that may lack it. */
+  /**
+   * The cluster and number of the sender's roster: '' and 0 without one. The roster itself is sent only to a node that
+   * may lack it.
+   */
   readonly cluster: string;
   readonly number: number;
   readonly roster?: Roster | undefined;
-  /** It has been in no roster for so long that all leases which an earlier incarnation has granted are over. */
+  /** The sender has been in no roster for so long that all leases granted by an earlier incarnation have expired. */
   readonly isIdle: boolean;
-  /** It has founded the cluster, and has yet to begin the first group. */
+  /** The sender has founded the cluster, and has yet to begin the first group. */
   readonly isFounding: boolean;
   /** The ids of the members that it does not reach. */
   readonly silent: readonly string[];

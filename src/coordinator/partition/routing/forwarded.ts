@@ -11,7 +11,7 @@ export interface Forwarded {
   readonly isDone: boolean;
   /** One of the unanswered requests may change data. */
   readonly writes: boolean;
-  /** It may wait for a key, so silence is no failure. */
+  /** The request may block on a key, so a missing reply is no failure. */
   readonly isPatient: boolean;
   /** Returns the unanswered requests, as chunks or as Latin-1 text, and forgets what has arrived of a reply. */
   rewind(): readonly Uint8Array[] | string;

@@ -14,7 +14,7 @@ import { type ReplyEnds, replyEnds } from './reply-ends.js';
 
 /** The most times that a read-only request is sent, if connections break before its reply. */
 const TRIES_MAX = 3;
-/** Others should not queue behind a reply of this size. */
+/** Other requests should not queue behind a reply of this size. */
 const LONG_REPLY = 4 * 1024 * 1024;
 
 /** While reads are on their way to a node that has answered within this time, later requests gather for one write. */
@@ -76,7 +76,7 @@ export class Relay {
     return this.#sent.size === 0 && this.#unsent.length === 0;
   }
 
-  /** Queues requests. Those of one turn leave in one write. */
+  /** Queues requests. All requests of one turn leave in one write. */
   send(forwarded: Forwarded): void {
     this.#unsent.push(forwarded);
     if (!this.#gathers) this.#flushSoon();

@@ -20,7 +20,7 @@ const SPARE_MS = 10_000;
 export interface RelaysOptions extends Pick<Environment, 'config' | 'elapsed'> {
   readonly links: Links;
   readonly records: ConnectionRecords;
-  /** Shared relays were replaced. What a client sends next could overtake what it has sent before. */
+  /** Called when shared relays have been replaced, so that a client's next requests could overtake its earlier ones. */
   readonly onReplaced: () => void;
 }
 
@@ -32,7 +32,7 @@ export interface ExclusiveRelay {
   readonly fits: () => boolean;
 }
 
-/** What this node has open to one group. */
+/** This node's open relays to one group. */
 interface Destination {
   readonly shared: Map<number, Relay>;
   /** By the settings of the link, newest last. */

@@ -32,7 +32,7 @@ export const CAREFUL_HOPS = 3;
 export const HOPS_MAX = 8;
 
 const WAIT = Symbol('wait');
-/** What to do with a request now. Undefined: run it here. A function takes it elsewhere. */
+/** The next step for a request. Undefined: run it here. A function sends it elsewhere. */
 export type Plan = undefined | typeof WAIT | Failure | (() => Promise<Answer>);
 /** Undefined: run the request here. A promise of undefined: route it again. */
 export type Diversion = undefined | Failure | Promise<Answer | undefined>;

@@ -43,7 +43,7 @@ function watchBegun(server: Parts, connection: Connection, commands: number): Is
   let isInCommand = runsOnKeys(server, connection);
   const isSettled: IsSettled = () => {
     if (isInCommand && connection.commands !== commands) {
-      // It may only have been proposed, and have a slot now.
+      // The command may only have been proposed, and have a slot now.
       exchanges = [...connection.exchanges];
       isInCommand = false;
     }

@@ -26,7 +26,7 @@ export interface ClusterNode {
   /** The node is at home in another group. Its clients do not read from this copy. */
   readonly isGuest: boolean;
   readonly isConnected: boolean;
-  /** Its last log index, as far as this node knows. */
+  /** The described node's last log index, as far as this node knows. */
   readonly offset: number;
   /** How many entries it is behind. Known only on the leader. */
   readonly lag: number;

@@ -18,7 +18,7 @@ export type DebugParts = Environment & Lifecycle & SchedulingParts & ClientParts
 
 /** Each run gets a copy of the history. */
 const HISTORY_BYTES_MAX = 16 * 1024 ** 2;
-/** What a command counts for besides its text. */
+/** Overhead that is charged for each command in the history, in addition to its text. */
 const COMMAND_BYTES = 1024;
 const NO_SYNC = new Failure('ERR SCRIPT DEBUG SYNC is not possible with a log (appendonly or cluster): use YES');
 

@@ -19,9 +19,9 @@ const UNCOUNTED_MAX = 4 * 1024 ** 2;
 const SCANNED_MAX = 32 * 1024;
 
 export interface AdmittedTransaction {
-  /** What has been set aside. The caller releases it when the transaction has ended. */
+  /** The reserved memory. The caller releases it when the transaction has ended. */
   readonly bytes: number;
-  /** What the caller proposes: the checks of the sources (source-checks.ts), and the transaction's own parts. */
+  /** The parts to propose: the checks of the sources (source-checks.ts), and the transaction's own parts. */
   readonly parts: readonly TransactionPart[];
 }
 

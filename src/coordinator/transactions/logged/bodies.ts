@@ -8,7 +8,7 @@
 import type { Code } from '../runner/run.js';
 
 const GENERATION_BYTES = 8 * 1024 ** 2;
-/** What a source counts for beyond its length. It limits a generation to 2048 sources. */
+/** Overhead that is charged for each source, in addition to its length. It limits a generation to 2048 sources. */
 const OVERHEAD_BYTES = 4096;
 
 /** A node stops omitting sources while it has more than this `weightOf` of them in unapplied entries. */

@@ -1,4 +1,4 @@
-/** What a unit gives to the log, and what it gets back. */
+/** The types of units that are proposed to the log, and of their outcomes. */
 
 import type { Client } from '../../../acceptor/clients/client.js';
 import type { Watcher } from '../../../acceptor/clients/watcher.js';
@@ -48,7 +48,7 @@ export interface LoggedTransaction {
   readonly parts: readonly TransactionPart[];
   /** The client's watches, which are checked where the transaction has its place in the log. The caller clears them. */
   readonly watcher: Watcher | undefined;
-  /** It is logged only to keep its place behind the client's writes. */
+  /** The transaction is logged only to keep its place behind the client's writes. */
   readonly isRead?: boolean;
   /** The client's later requests must wait for its reply: it may wake waiters, or change the connection. */
   readonly holdsClient?: boolean;

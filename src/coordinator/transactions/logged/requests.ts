@@ -176,8 +176,8 @@ export class Requests {
       start();
       return;
     }
-    // Later requests wait for a script that may turn out to write. One that has written gets here if it is heavy, or
-    // if a read lease has stopped covering it since its way was chosen.
+    // Later requests wait for a script that may turn out to write. A script that has written before gets here if it is
+    // heavy, or if a read lease has stopped covering it since it was routed.
     if (mayNeedLog && !this.commitsAlone) dispatcher.order.enter(request);
     void log
       .readable()

@@ -58,9 +58,9 @@ class UnsentEntry {
   lastSha = '';
   subscribers: Subscribers | undefined;
   info: string | undefined;
-  /** Its scripts, if it gets any, are for the leader to run. */
+  /** The leader runs any scripts of this entry. */
   readonly isForLeader: boolean;
-  /** It can be sent at any moment, in one step. */
+  /** The entry can be sent at any moment, in one step. */
   readonly isShort: boolean;
   lastNumber = 0;
   units = 0;

@@ -65,7 +65,9 @@ export type ResultRecord = readonly [
   micros: number,
 ];
 
-/** The JSON of a SETTINGS record. One that no script follows may have only `stringMax` (messages/string-max.ts). */
+/**
+ * The JSON of a SETTINGS record. A record that no script follows may have only `stringMax` (messages/string-max.ts).
+ */
 export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'limits'> & {
   readonly stringMax?: number;
   /** The rest is only in proposals for the leader. */
@@ -121,7 +123,7 @@ export function boundOf(fields: readonly Field[]): number {
 class Cursor {
   readonly data: Buffer;
   readonly #view: DataView;
-  /** Those of `data`, whose getters are slow. */
+  /** `data.buffer` and `data.byteOffset`, cached because their getters are slow. */
   readonly #buffer: ArrayBufferLike;
   readonly #offset: number;
   at = ENTRY_HEADER;

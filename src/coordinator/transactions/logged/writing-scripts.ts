@@ -1,6 +1,6 @@
 /**
- * What scripts have done in their last runs. One that has not written lately is first tried as a read, which needs neither
- * all shards nor the log.
+ * Remembers how scripts behaved in their last runs. A script that has not written lately is first tried as a read,
+ * which needs neither all shards nor the log.
  */
 import { NO_WRITES } from '../runner/flags.js';
 import type { ScriptRun } from '../runner/run.js';

@@ -22,7 +22,10 @@ type Fields = Readonly<Record<string, LuaValue>>;
 const LOG_WARNING = 3;
 const REPL_ALL = 3;
 const SHA1_STEPS = 150;
-/** What scripts see at the feature levels without `server`. Those in a log must take the same branches again. */
+/**
+ * The version that scripts see at the feature levels without `server`. It is fixed, because logged scripts must take
+ * the same branches when they are replayed.
+ */
 const OLDER_REDIS_VERSION = '7.2.5';
 const BAD_REPLY = 'ERR wrong number or type of arguments';
 

@@ -88,7 +88,7 @@ export type Effect =
 export interface ScriptFailure {
   /** Shortened if long. */
   readonly text: string;
-  /** It came from a command, so the error statistics have it already. */
+  /** The error came from a command, so the error statistics have it already. */
   readonly isCounted: boolean;
   /** The source does not compile. */
   readonly isInvalid: boolean;
@@ -105,16 +105,16 @@ export interface ScriptResult {
   readonly hasWritten?: boolean;
   /** For a script that the leader has run: it has written a key that a client of this node waits for. */
   readonly hasWoken?: boolean;
-  /** Its commands as segments (messages/writes-entry.ts), and how long it has run there, in microseconds. */
+  /** The script's commands as segments (messages/writes-entry.ts), and its run time on the leader in microseconds. */
   readonly commands?: Uint8Array;
   readonly micros?: number;
-  /** It has needed a script thread there. */
+  /** The script needed a script thread on the leader. */
   readonly wasLong?: boolean | undefined;
-  /** What it has used of its `storeLimit`. */
+  /** Bytes that the script has used of its `storeLimit`. */
   readonly storedBytes?: number;
 }
 
-/** What a run needs from its place: the acceptor, a script thread or the log. Any method may throw to abort the run. */
+/** The environment of a run: the acceptor, a script thread or the log. Any method may throw to abort the run. */
 export interface ScriptHost {
   /** Answers an acceptor command such as INFO in RESP. For PUBLISH it only counts the channel's receivers. */
   ask(command: Command, args: readonly string[], protocol: number): string;

@@ -20,7 +20,7 @@ export class Line extends ShardWaiter {
   readyAfter = 0;
   /** For an unplaced line: it waits for nothing but a lock round, and the lines before it. */
   isReady = false;
-  /** It waits for another unit's long lock, among the requests that the framer has parked. */
+  /** The line waits for another unit's long lock, among the requests that the framer has parked. */
   isParked = false;
   /** When the first unit first met a held key. */
   heldSince: number | undefined;

@@ -35,7 +35,7 @@ export class LongScript implements LongLock {
   thread: ScriptThread | undefined;
   /** Set when it is killed. */
   error: Failure | undefined;
-  /** It has run for longer than `busy-reply-threshold`. */
+  /** The script has run for longer than `busy-reply-threshold`. */
   isOverdue = false;
   timer: NodeJS.Timeout | undefined;
   /** Called when it becomes overdue or ends. */

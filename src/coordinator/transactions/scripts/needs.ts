@@ -17,7 +17,7 @@ export class Need {
   /** How many of the next runs want all shards, and how many start on a script thread. */
   #spreadRuns = 0;
   #longRuns = 0;
-  /** What `#longRuns` becomes when the script next proves long. 0 if its last run was short. */
+  /** The value for `#longRuns` when the script next proves long. 0 if its last run was short. */
   #nextLongRuns = 0;
 
   get wasLong(): boolean {

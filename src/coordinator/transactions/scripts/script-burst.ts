@@ -80,7 +80,7 @@ export class ScriptBurst implements Unit {
       if (i !== 0) session.shareJournal();
       const result = inline.runInJournal(request, execution, scriptMaxMemory);
       if (typeof result === 'string') return false;
-      // Its own limit did not yet reflect what the earlier ones have stored.
+      // This script's own limit did not include the bytes that the burst's earlier scripts have stored.
       room -= result.storedBytes ?? 0;
       if (room < 0) {
         session.rollback();

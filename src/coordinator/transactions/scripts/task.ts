@@ -1,4 +1,4 @@
-/** What callers give to the script executor (executor.ts), and what they get back. */
+/** The types of the tasks and results of the script executor (executor.ts). */
 
 import type { Client } from '../../../acceptor/clients/client.js';
 import type { Failure } from '../../../rings/messages/value.js';

@@ -10,15 +10,15 @@ export class Abort {
 export type AbortReason =
   /** The script needs a shard that cannot be locked now. */
   | 'shard'
-  /** It needs a key that another client's unfinished command holds. */
+  /** The script needs a key that another client's unfinished command holds. */
   | 'held'
-  /** It takes too much time or memory for the acceptor. */
+  /** The script takes too much time or memory for the acceptor. */
   | 'long'
-  /** It was tried as a read, and is about to write. */
+  /** The script was tried as a read, and is about to write. */
   | 'write'
-  /** SCRIPT KILL or a shutdown has ended it. */
+  /** SCRIPT KILL or a shutdown has ended the script. */
   | 'killed'
-  /** It has reached `script-max-steps`, `script-max-memory`, `script-max-stored`, or the end of the stack. */
+  /** The script has reached `script-max-steps`, `script-max-memory`, `script-max-stored`, or the end of the stack. */
   | 'steps'
   | 'memory'
   | 'stored'

@@ -1,4 +1,4 @@
-/** What a Session (session.ts) takes from its users and gives to them. */
+/** The interfaces between a Session (session.ts) and its callers. */
 import type { Engine } from '../../../shards/wasm/engine.js';
 
 /** The thread's side of a session. To abort a script, a method throws; the session must then be rolled back. */

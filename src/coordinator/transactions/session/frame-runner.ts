@@ -114,7 +114,7 @@ export class FrameRunner {
       if (read.done !== true || ++frames > PER_STEP) return false;
       const { command, args } = read.value;
       if (command.place === 'acceptor') continue;
-      // Its other arguments do not matter, and may be long.
+      // With one key, the arguments after it are left out: they do not affect holds, and may be long.
       const hasOneKey = command.keys.length === 1 && !command.isCrossShard && command.spec.split === undefined;
       const needed = hasOneKey ? Math.min(args.length, command.keys[0]?.first as number) : args.length;
       const frameEnd = writeShortFrame(engine, command.id, args, 0, needed);

@@ -30,11 +30,11 @@ const FIRST_BYTES = 64 * 1024;
 const REUSED_MAX = 1024 ** 2;
 const NO_SEGMENT = -1;
 
-/** What a dry run may use. It is plain data, for script threads. */
+/** The resource limits of a dry run. They are plain data, so that they can be sent to script threads. */
 export interface RecordingLimits {
-  /** Of the frames for the log. A script that exceeds it is aborted. */
+  /** Limit on the frames for the log. A script that exceeds it is aborted. */
   readonly bytes: number;
-  /** Of the local frames. Further reads are left out. */
+  /** Limit on the local frames. Reads beyond it are not recorded. */
   readonly localBytes: number;
   readonly steps: number;
   /** `script-max-memory` and `busy-reply-threshold`. */

@@ -6,7 +6,7 @@ import type { KeySpec } from '../../../config/commands/key-spec.js';
 import { COMMANDS, type Command } from '../../../config/commands/table.js';
 import type { Argument, Steps } from './contract.js';
 
-/** What each call needs to know of its command, without look-ups in sets. */
+/** Precomputed properties of a command, so that a call needs no look-ups in sets. */
 export interface Route {
   /** The index of the first key among the arguments; -1 if it has no fixed place. */
   readonly keyAt: number;

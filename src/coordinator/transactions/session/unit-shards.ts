@@ -42,7 +42,7 @@ export class UnitShards {
   #hasJournal = false;
   /** The open journal also has the changes of scripts that have ended (`shareJournal`). */
   #isJournalShared = false;
-  /** What `rollback` restores. */
+  /** The state that `rollback` restores. */
   readonly #saved = { sequence: 0, allowsOom: false, flushed: undefined as Flush };
 
   /** `engines` has this thread's instance for every shard. */

@@ -198,7 +198,7 @@ function skipModuleField(kind: u32): u64 {
 class Loop {
   /** Iterations left. */
   rounds: u64;
-  /** Its first letter. */
+  /** The step at which each iteration starts. */
   first: u32;
   spare: u32;
 }

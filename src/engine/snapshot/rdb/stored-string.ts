@@ -4,7 +4,7 @@ import { writeSigned } from "../../base/decimal";
 @unmanaged
 export class StoredString {
   data: usize;
-  /** Its plain length. */
+  /** The string's uncompressed length in bytes. */
   length: u32;
   /** Bytes of LZF at `data`; 0 if the bytes there are plain. */
   compressed: u32;

@@ -26,7 +26,7 @@ export function isValidBloomRecord(records: Tree): bool {
   return index < pagesOf(layer) && isValidPage(bytes, bitmapBytes(layer.bytes, <u32>index));
 }
 
-/** It is valid if building it again gives the same bytes. */
+/** A filter is valid if building it again gives the same bytes. */
 function isValidFilter(bytes: Span): bool {
   const filter = changetype<Filter>(spanData(bytes));
   if (spanLength(bytes) < filterBytes(1) || filter.layers > LAYERS_MAX) return false;

@@ -94,6 +94,6 @@ export function memcachedTouch(): void {
 
 /** A constant text. */
 export function memcachedText(): void {
-  // It has no key: the options are its first argument.
+  // The command has no key: the options are its first argument.
   line(load<u32>(firstArg + 4, MC_MODE));
 }

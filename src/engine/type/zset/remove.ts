@@ -22,7 +22,7 @@ import { ranksOfRange, readRange } from "./range";
 import { membersOf, zsetFormat, zsetSize } from "./record";
 import { findScore, foundRank } from "./search";
 
-/** It collects the removed records in `pinned`, so that their entries can be purged like those of a range. */
+/** This job collects the removed records in `pinned`, so that their entries can be purged like those of a range. */
 @unmanaged
 class RemoveJob extends CutJob {
   /** Offset of the next member in the frame, and the members from there on. */

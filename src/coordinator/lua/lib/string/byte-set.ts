@@ -41,7 +41,7 @@ export function escapedSet(byte: number): ByteSet {
   return classes[byte];
 }
 
-/** What `[body]` matches. */
+/** The set of bytes that the pattern `[body]` matches. */
 export function bracketSet(body: string): ByteSet {
   const set = new Int32Array(8);
   const negated = body[0] === '^';

@@ -14,14 +14,14 @@ export interface Runnable {
   readonly client: Client | undefined;
   /** A Failure takes the place of a script that has been aborted for good, or whose function is gone. */
   readonly parts: (TransactionPart | Failure)[];
-  /** Its first script, if it has one. */
+  /** The first script among `parts`, if any. */
   readonly script: ScriptRun | undefined;
   readonly isTransaction: boolean;
-  /** It needs a script thread. */
+  /** The request needs a script thread. */
   isLong: boolean;
 }
 
-/** One that waits for a dry run on its client's node. */
+/** A script or transaction that waits for a dry run on its client's node. */
 export interface Request extends Runnable {
   readonly client: Client;
   /** The client's watches, which are checked when the request's dry run begins. */
@@ -44,6 +44,6 @@ export interface Draft {
   readonly requests: readonly Recorded[];
   /** The segments, local ones included. */
   readonly segments: MemoryViews;
-  /** Its last request wakes waiters. */
+  /** The draft's last request wakes waiters. */
   readonly wakes: boolean;
 }

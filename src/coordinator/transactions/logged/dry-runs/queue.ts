@@ -3,8 +3,8 @@
  *
  * The scripts and transactions that wait for a dry run, and the one entry that is in flight. A run's entry counts only
  * as the successor of the last entry that the run has seen, its *base*. A run first assumes that nobody else writes. If
- * another entry takes its place, its requests run again, and later runs ask the leader for a *log reservation*, in which it
- * appends nothing else, until they find the log quiet again.
+ * another entry takes its place, its requests run again, and later runs ask the leader for a *log reservation*, in
+ * which it appends nothing else, until they find the log quiet again.
  *
  * Next: dry-run.ts, which calls `ended`. That posts the entry to consensus/propose/dry-runs.ts, with `tell` in
  * replication/replication.ts. The committed entry comes back to `apply`, which replays its writes (replay.ts) and
@@ -157,8 +157,8 @@ export class DryRunQueue implements DryRunOwner {
   }
 
   /**
-   * Starts the next run if nothing is in its way, or asks for the reservation that it needs, or gives an unneeded reservation
-   * back.
+   * Starts the next run if nothing is in its way, or asks for the reservation that it needs, or gives an unneeded
+   * reservation back.
    */
   #advance(): void {
     const first = this.waiting[0];
@@ -228,7 +228,9 @@ export class DryRunQueue implements DryRunOwner {
     this.#schedule();
   }
 
-  /** Takes what the consensus thread reports about the reservation, or about a proposed entry that will not take effect. */
+  /**
+   * Takes what the consensus thread reports about the reservation, or about a proposed entry that will not take effect.
+   */
   take(news: ReservationNews): void {
     if (news.news !== 'refused' && news.base === this.#tailAfter) this.#tailAfter = undefined;
     if (news.news === 'granted') {

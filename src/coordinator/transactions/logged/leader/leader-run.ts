@@ -140,7 +140,8 @@ export class LeaderRun implements Unit {
       let start = recording.length;
       this.#since = performance.now();
       let run = request.isLong ? undefined : this.#runner.runHere(request, execution, ask);
-      // Only a script that writes gets sorted replies. One that came along with a write must see what it would alone.
+      // Only a script that writes gets sorted replies. A read-only script that was batched with a write runs again, so
+      // that it sees the same order as it would alone.
       if (recording.sorted !== sorted && request !== this.#alone && isRead(request, run)) {
         start = recording.length;
         run = this.#runner.runHere(request, execution, ask, true);

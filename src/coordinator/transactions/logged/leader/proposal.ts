@@ -32,7 +32,7 @@ export interface ProposedUnit {
 
 export class Proposal {
   readonly entry: RunEntry;
-  /** That of its first settings. */
+  /** The first `stringMax` in the proposal's settings. */
   stringMax = 0;
   options: Settings['options'];
   readonly sources = new Map<string, Code>();

@@ -10,7 +10,10 @@ import type { Code, ScriptRun } from '../../runner/run.js';
 export type Subscribers = readonly (readonly [kind: TopicKind, name: string, count: number])[];
 
 const KINDS: readonly TopicKind[] = ['channel', 'pattern', 'shard'];
-/** Of more subscriptions, a script learns those to the first this many of its keys, arguments and string literals. */
+/**
+ * With more subscriptions than this, a script gets counts only for the channels named by the first NAMES_MAX of its
+ * keys, arguments and string literals.
+ */
 const NAMES_MAX = 64;
 const NAME_LENGTH_MAX = 512;
 

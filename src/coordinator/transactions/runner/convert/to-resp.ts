@@ -52,7 +52,7 @@ class ResultWriter {
   readonly #hasBooleans: boolean;
   /** The tables that contain the current value. */
   readonly #path: LuaTable[] = [];
-  /** What precedes `#text`. */
+  /** The output that precedes `#text`. */
   #chunks: Buffer[] | undefined;
   #text = '';
 

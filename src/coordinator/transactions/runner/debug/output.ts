@@ -1,7 +1,7 @@
 /** The debugger's output between two commands. redis-cli colours each line by its first word. */
 
 const BYTES_MAX = 1024 ** 2;
-/** What a line counts for besides its text. */
+/** Overhead that is charged for each line, in addition to its text. */
 const LINE_BYTES = 64;
 const MAX_LENGTH_MIN = 60;
 

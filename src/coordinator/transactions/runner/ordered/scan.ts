@@ -31,7 +31,7 @@ interface Match {
 /** One scan of the engine: a shard's keys, or a value's elements. */
 interface Source {
   cursor: number;
-  /** It has returned all wanted names with lower hashes. */
+  /** The scan has returned all wanted names whose hashes are below this value. */
   reached: number;
 }
 

@@ -12,7 +12,7 @@ import type { ScriptTask } from '../task.js';
 import type { PartsRun } from '../transaction-parts.js';
 
 export interface ThreadData extends ThreadSetup {
-  /** Of its `Control`. */
+  /** The shared memory of the thread's `Control`. */
   readonly words: Int32Array;
   /**
    * Carries the answers to questions, because only Node.js can read `parentPort` synchronously. Each is in an array,

@@ -31,7 +31,7 @@ export class ScriptThread {
   #running: Running | undefined;
   #error = new Error('the thread has ended');
   state: 'starting' | 'ready' | 'ended' = 'starting';
-  /** It must take no further job or shard. */
+  /** The thread must take no further job or shard. */
   isRetired = false;
 
   /** `onChange` is called when it has become idle or has ended. */

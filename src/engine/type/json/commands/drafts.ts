@@ -21,7 +21,7 @@ class Drafts {
   /** A blob, or 0. */
   table: usize;
   mask: u32;
-  /** What their items will take. */
+  /** Bytes that the drafts' items will take. */
   itemBytes: u32;
   /** The table has been cleared. */
   isReady: bool;

@@ -101,7 +101,7 @@ export function sendReply(coroutine: Coroutine): void {
   appendArea(areaOf(coroutine));
 }
 
-/** It may be paused. Accepts 0. */
+/** The coroutine may be paused. Accepts 0. */
 export function freeCoroutine(block: usize): void {
   if (block == 0) return;
   const coroutine = changetype<Coroutine>(block);

@@ -159,7 +159,7 @@ export function insertConsumer(s: Stream, groupRank: u32, rank: u32, name: Span,
   insertRecord(consumerTree(s), rank, span(SCRATCH_ENTRY, <u32>offsetof<Consumer>()), name);
 }
 
-/** It must have no pending entries. */
+/** The consumer must have no pending entries. */
 export function removeConsumer(s: Stream, group: u64, rank: u32): void {
   consumerKey(group, consumerAt(s, rank).number);
   removeKeyRecord(nameTree(s));

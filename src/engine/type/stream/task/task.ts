@@ -54,7 +54,7 @@ export class StreamTask extends TreeJob {
   isReversed: bool;
   /** Two more elements follow each entry's fields. */
   hasDeliveryInfo: bool;
-  /** Its output gets copied to another shard, so it cannot refer to blobs. */
+  /** The task's output gets copied to another shard, so it cannot refer to blobs. */
   isRemote: bool;
   /** The change may matter to a blocked reader. */
   wakesReaders: bool;
