@@ -1,6 +1,6 @@
 /**
  * The first step of a request: accepts TCP and Unix socket connections and reads from them. All connections share
- * one read buffer (turn/socket-buffer.ts), which is free again when the read callback returns. TLS clients first pass
+ * one read buffer (turn/bounce-buffer.ts), which is free again when the read callback returns. TLS clients first pass
  * through tls/handshaker.ts. A TCP socket may be handed to an I/O thread (threads/io-threads.ts), and its bytes then
  * arrive here from that thread's ring.
  *
@@ -19,8 +19,8 @@ import type { TlsHandshaker } from '../tls/handshaker.js';
 import type { Handshake } from '../tls/handshakes.js';
 import { beginsTls } from '../tls/hello.js';
 import type { Acceptor } from '../turn/acceptor.js';
+import { BounceBuffer } from '../turn/bounce-buffer.js';
 import { READ_BYTES } from '../turn/framing.js';
-import { SocketBuffer } from '../turn/socket-buffer.js';
 import type { RejectedSockets } from './rejected-sockets.js';
 import type { IoThreads } from './threads/io-threads.js';
 import { ThreadSocket } from './threads/thread-socket.js';
@@ -76,7 +76,7 @@ export class TcpListener {
   readonly #acceptor: Acceptor;
   readonly #options: TcpOptions;
   readonly #servers: Server[] = [];
-  #madeBuffer: SocketBuffer | undefined;
+  #madeBuffer: BounceBuffer | undefined;
   bytesRead = 0;
   reads = 0;
   #bytesWritten = 0;
@@ -89,8 +89,8 @@ export class TcpListener {
   }
 
   /** Made for the first client, because most listeners never have one. */
-  get #socketBuffer(): SocketBuffer {
-    this.#madeBuffer ??= new SocketBuffer(this.#acceptor.readBuffer);
+  get #bounceBuffer(): BounceBuffer {
+    this.#madeBuffer ??= new BounceBuffer(this.#acceptor.readBuffer);
     return this.#madeBuffer;
   }
 
@@ -218,7 +218,7 @@ export class TcpListener {
   }
 
   #openPlain(accepted: Socket): Opened {
-    const usual = this.#socketBuffer.bytes.subarray(0, this.#readBytes);
+    const usual = this.#bounceBuffer.bytes.subarray(0, this.#readBytes);
     let next = usual;
     let longReads = 0;
     const callback = (length: number): boolean => {
@@ -236,7 +236,7 @@ export class TcpListener {
   /** The rest of a long argument comes in larger reads, which hold no more of later requests than a usual one. */
   #nextBuffer(connection: Connection, usual: Buffer): Buffer {
     const { intake, records } = this.#acceptor;
-    const { bytes } = this.#socketBuffer;
+    const { bytes } = this.#bounceBuffer;
     const outstanding = connection.input === undefined ? records.outstanding(connection) : 0;
     const size = Math.min(usual.length + outstanding, intake.readBytes(this.#opened.size, bytes.length));
     return size > usual.length ? bytes.subarray(0, size) : usual;
@@ -247,20 +247,20 @@ export class TcpListener {
     socket.onread = (records, at, length) => {
       if (this.#acceptor.shortReads.offer(opened.connection, records.words, length, at >> 3)) this.#countRead(length);
       else {
-        this.#socketBuffer.fill(records, at, length);
+        this.#bounceBuffer.fill(records, at, length);
         this.#readNow(opened, length);
       }
     };
     return opened;
   }
 
-  /** Called with `length` new bytes in the socket buffer. */
+  /** Called with `length` new bytes in the bounce buffer. */
   #read(opened: Opened, length: number): void {
     const { dispatcher, shortReads } = this.#acceptor;
     const isAlone = dispatcher.beginsLoneRead();
     // The replies of scripts and transactions leave soonest through `shortReads`.
     const mayWait = !isAlone || opened.connection.runsScripts || opened.connection.transacts;
-    if (mayWait && shortReads.offer(opened.connection, this.#socketBuffer.words, length)) this.#countRead(length);
+    if (mayWait && shortReads.offer(opened.connection, this.#bounceBuffer.words, length)) this.#countRead(length);
     else this.#readNow(opened, length);
     if (isAlone) dispatcher.endLoneRead();
   }
@@ -269,17 +269,17 @@ export class TcpListener {
     if (length > READ_BYTES || this.#acceptor.records.outstanding(opened.connection) !== 0) {
       this.#readLong(opened.connection, length);
     } else {
-      this.#socketBuffer.pass(length);
+      this.#bounceBuffer.pass(length);
       this.#received(opened, length);
     }
   }
 
   /** The bytes of a long argument bypass the engine's read buffer. */
   #readLong(connection: Connection, length: number): void {
-    const { bytes } = this.#socketBuffer;
+    const { bytes } = this.#bounceBuffer;
     this.#countRead(length);
     const taken = this.#acceptor.continueArgument(connection, bytes, length);
-    this.#socketBuffer.passAll(bytes.subarray(taken, length), (part) => {
+    this.#bounceBuffer.passAll(bytes.subarray(taken, length), (part) => {
       if (!connection.closed) this.#acceptor.received(connection, part);
     });
   }
@@ -312,7 +312,7 @@ export class TcpListener {
     const received = (length: number): void => this.#received(opened, length);
     const data = (bytes: Buffer): void => {
       this.#acceptor.shortReads.run();
-      this.#socketBuffer.passAll(bytes, received);
+      this.#bounceBuffer.passAll(bytes, received);
     };
     const end = (): void => {
       this.#acceptor.shortReads.run();

@@ -39,7 +39,8 @@ export function forward(connection: usize, entry: usize, route: u32, flags: u32)
   store<u32>(record, bytes, RECORD_BYTES);
   const used = <u32>(nextRecord(record) - routes) - ROUTES_RECORDS;
   store<u32>(routes, used, ROUTES_USED);
-  if (++f.forwarded >= load<u32>(routes, ROUTES_FORWARD_LIMIT) || used + RECORD_MAX > RECORDS_SIZE || f.index > INDEX_MAX) {
+  const isAtLimit = ++f.forwarded >= load<u32>(routes, ROUTES_FORWARD_LIMIT);
+  if (isAtLimit || used + RECORD_MAX > RECORDS_SIZE || f.index > INDEX_MAX) {
     f.full = 1;
   }
   if (isInHeap()) dropFrame(connection);

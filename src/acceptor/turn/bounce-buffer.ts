@@ -10,7 +10,7 @@ const BLOCKS_MOST = 32;
 /** Maximum size of a read that continues a long argument. */
 const LONG_READ_BYTES = 256 * 1024;
 
-export class SocketBuffer {
+export class BounceBuffer {
   /** For Node.js to read into. */
   readonly bytes: Buffer;
   readonly words: BigInt64Array;
