@@ -34,6 +34,7 @@ import { NO_EXPIRY } from "./value";
 type Visitor = (offset: usize, expiryLow: usize, expiryHigh: usize) => i64;
 
 /** A job goes through these in order, and skips those that it does not need. A new job is zeroed. */
+// biome-ignore lint/suspicious/noConstEnum: no bundler reads this, and AssemblyScript inlines only a const enum.
 const enum Phase {
   SeekOptions = 0,
   /** Only in a partitioned cluster. */
