@@ -8,7 +8,6 @@
  */
 
 import { PIPELINE_LEVEL, WRITES_LEVEL } from '../config/commands/levels.js';
-import { wallLead } from '../rings/lane-memory.js';
 import { NO_DISK_ROOM } from '../rings/messages/log-entry.js';
 import { overdueTicks, TROUBLES, type Trouble } from '../rings/messages/trouble.js';
 import { Applier } from './apply/applier.js';
@@ -41,6 +40,7 @@ import { LeaseHolder } from './read/lease-holder.js';
 import { Nearness } from './read/nearness.js';
 import { Reads } from './read/reads.js';
 import { Streaming } from './streaming/streaming.js';
+import { SuspendWatch } from './suspend-watch.js';
 import { TailLender } from './tail.js';
 import { TickClock } from './tick-clock.js';
 
@@ -80,7 +80,7 @@ export class Driver {
   readonly readLease: LeaseHolder;
   readonly #nearness = new Nearness();
   readonly snapshots: Compaction | Streaming;
-  /** The same with a log on disk, and otherwise undefined. */
+  /** The same object as `snapshots` if the log is on disk; otherwise undefined. */
   readonly compaction: Compaction | undefined;
   readonly #outage: Outage;
   readonly health: Health;
@@ -94,7 +94,7 @@ export class Driver {
   #wokenIndex = 0;
   /** A round is running, so an append that completes synchronously need not schedule another. */
   #isWorking = false;
-  #suspendedMs = 0;
+  readonly #suspends: SuspendWatch;
   readonly #leadership: Leadership;
   readonly #freshness: Freshness;
   /** The interval between freshness checks. */
@@ -114,6 +114,7 @@ export class Driver {
     const retryMs = RETRY_TICKS * settings.tickMs;
     this.#freshnessMs = Math.max(settings.tickMs, settings.stalenessMs / FRESHNESS_CHECKS);
     this.#freshness = new Freshness({ everyMs: this.#freshnessMs, retryMs, nextRequest });
+    this.#suspends = new SuspendWatch(parts, this.#freshness);
     this.#own = new OwnWrites(settings, { post, pass: (leader, data) => this.#pass(leader, data) });
     this.reads = new Reads({
       shards,
@@ -174,7 +175,7 @@ export class Driver {
       proposer: this.#proposer,
       applier: this.applier,
       origins: this.origins,
-      mayAppend: () => this.#mayAppend && this.dryRuns.windows.holder === undefined,
+      mayAppend: () => this.#mayAppend && this.dryRuns.reservations.holder === undefined,
       entryBytesMax: () => this.#entryBytesMax,
     });
     this.longRuns = new LongRuns({ ...parts, id: settings.id, sequencer: this.sequencer, own: this.#own });
@@ -331,7 +332,7 @@ export class Driver {
     return this.#settings.hasReadLeases && this.#nearness.isNear(to, this.#parts.raft.status.membership, now);
   }
 
-  /** What was sent to this node on an earlier connection may be lost. */
+  /** Messages that were sent to node `id` on an earlier connection may be lost. */
   reconnected(id: NodeId): void {
     if (id === this.#parts.raft.leader) this.pending.passAgain();
     this.snapshots.reconnected(id);
@@ -386,11 +387,11 @@ export class Driver {
   /** An entry of writes goes first: any other would take its place. */
   #passOwn(now: number): void {
     const leader = this.isRecovered ? this.#leadership.leader : '';
-    this.dryRuns.windows.review(now);
+    this.dryRuns.reservations.review(now);
     this.dryRuns.own.pass(now, leader);
     this.sequencer.append();
     if (leader !== '') this.#own.pass(now, leader);
-    this.dryRuns.windows.grantNext(now);
+    this.dryRuns.reservations.grantNext(now);
   }
 
   #passAgain(): void {
@@ -424,25 +425,11 @@ export class Driver {
     return raft.role === 'leader' || this.#freshnessMs > (raft.quietTicks + 1) * this.#settings.tickMs;
   }
 
-  /** No tick has passed while the machine was suspended, but all leases have ended. */
-  #noteSuspends(): void {
-    const { raft, lane, suspendedMs } = this.#parts;
-    const lead = wallLead();
-    const total = suspendedMs?.() ?? 0;
-    if (total !== this.#suspendedMs) {
-      raft.distrustClock();
-      this.#freshness.age(total - this.#suspendedMs);
-      lane.revokeAll();
-    }
-    this.#suspendedMs = total;
-    lane.noteClocks(lead);
-  }
-
   #tick(now: number): void {
     const { raft, isRemoved } = this.#parts;
     const { due, stalled } = this.#clock.take(now, raft.role === 'leader');
     if (stalled) raft.distrustClock();
-    this.#noteSuspends();
+    this.#suspends.revokeLeasesIfSuspended();
     if (due === 0) return;
     if (!this.#skipsTicks()) for (let i = 0; i < due; i++) raft.tick();
     else raft.releaseLease();
@@ -466,7 +453,7 @@ export class Driver {
 
   /** The node for whose scripts the log waits. */
   get #holder(): NodeId | undefined {
-    return this.sequencer.runsFor ?? this.dryRuns.windows.holder;
+    return this.sequencer.runsFor ?? this.dryRuns.reservations.holder;
   }
 
   #allowForSize(now: number): void {
@@ -611,7 +598,7 @@ export class Driver {
     const { index } = this.applier;
     const isHandedOn = this.#proposer.hasGenesis && !isBehind && this.#freshness.since > Number.NEGATIVE_INFINITY;
     if (!isHandedOn || !shards.every((shard) => shard.isDone)) return;
-    // So that an upgraded single node has its new commands from the first request on.
+    // The level is raised before serving, so that an upgraded single node has its new commands from the first request.
     if (!this.#outage.isOn && this.#proposer.raiseLevel()) return;
     if (this.#own.boot === 0n) this.#own.boot = this.origins.nextBoot(this.#settings.id, this.#parts.now());
     this.#isRecovered = true;

@@ -97,9 +97,9 @@ export class Acceptor {
     this.dispatcher.awaited.count--;
     debugAssert(this.dispatcher.awaited.count >= 0, 'an exchange ends once');
     if (exchange.frame !== 0) this.engine.exports.releaseRequest(exchange.frame);
-    this.intake.noteAnswered(connection);
+    this.intake.passTurnIfDone(connection);
     connection.onAnswered?.();
-    this.dispatcher.log?.noteEnded(connection, exchange);
+    this.dispatcher.log?.finishExchange(connection, exchange);
     if (connection.exchanges.length !== 0) return;
     connection.unanswered = 0;
     if (connection.awaitsAnswers) {
@@ -112,7 +112,7 @@ export class Acceptor {
   /** Handles a half-close: the connection closes once all its requests are answered. */
   end(connection: Connection): void {
     connection.ended = true;
-    // Its last requests are dispatched at the end of this turn.
+    // The connection's last requests are dispatched at the end of this turn.
     setImmediate(() => this.#closeIfDone(connection));
   }
 

@@ -12,7 +12,7 @@ import type { ConnectionRecords } from '../connection/connection-records.js';
 
 /** A request is long from this size on. No read buffer is smaller. */
 const LONG_BYTES = 4096;
-/** So many held clients are released at a time. Memory is checked again before the next ones. */
+/** The most held clients that are released at a time. Memory is checked again before more are released. */
 const RELEASED_MAX = 16;
 /** A finisher is replaced if it sends less than PROGRESS_MIN bytes during IDLE_REVIEWS_MAX reviews. */
 const PROGRESS_MIN = 128 * 1024;
@@ -125,11 +125,11 @@ export class Intake {
       this.#size = Number.POSITIVE_INFINITY;
     }
     if (this.#finisher === undefined) this.#passTurn();
-    else this.noteAnswered(connection);
+    else this.passTurnIfDone(connection);
   }
 
   /** Call when requests of a connection have been answered. */
-  noteAnswered(connection: Connection): void {
+  passTurnIfDone(connection: Connection): void {
     if (connection !== this.#finisher || this.#size !== Number.POSITIVE_INFINITY) return;
     if (!this.#isFull || !connection.exchanges.some(({ frame }) => frame !== 0)) this.#passTurn();
   }
