@@ -15,7 +15,8 @@ const PAGE_HEAD = `# Performance
 
 Each ratio is ringshard's figure divided by that of Redis or Valkey, whichever is better at that figure in the same run.
 Above 1x is better for throughput. Below 1x is better for misses, CPU time, latency and memory. ringshard's own
-figures are in brackets. With a log, all servers run with \`appendonly yes\` and \`appendfsync everysec\`.`;
+figures are in brackets. With a log, all servers run with \`appendonly yes\` and \`appendfsync everysec\`, unless a
+section names other settings.`;
 
 /** Wins and losses alike, with ringshard's defaults. Tail latency is left out, because it varies severalfold. */
 const README_ROWS: readonly (readonly [title: string, part: PartName, metric: string])[] = [

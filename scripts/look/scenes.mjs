@@ -49,6 +49,30 @@ function dashboard(camera) {
   });
 }
 
+/** The README's picture, docs/dashboard.png: a full cache, with only the top of the page and the curve of misses. */
+async function readme(camera) {
+  const server = await createServer({ httpPort: 'any', maxmemory: '64mb', maxmemoryPolicy: 'allkeys-lfu' });
+  const load = (...args) => runProgram(['load', server.url, '--workload', 'cache', '--keys', '20000', ...args]);
+  try {
+    await load('-n', '300000', '-c', '2', '-P', '16');
+    const running = load('--rate', '5k', '--duration', '20s');
+    await sleep(WARM_MS);
+    await camera.visit(server.httpUrl, async (page) => {
+      const card = page.locator('.card:has(#curve li)');
+      await card.evaluate((element) => {
+        document.querySelector('#toolbar').before(element);
+        element.style.marginTop = '12px';
+      });
+      const { y, height } = await card.boundingBox();
+      const clip = { ...page.viewportSize(), x: 0, y: 0, height: y + height + 12 };
+      await page.screenshot({ path: join(camera.folder, 'dashboard.png'), clip });
+    });
+    await running;
+  } finally {
+    await server.close();
+  }
+}
+
 function values(camera) {
   return withBusyServer((server) =>
     camera.visit(server.httpUrl, async (page, shoot) => {
@@ -148,4 +172,4 @@ export function lookAtReport(camera, file) {
   return camera.visit(pathToFileURL(resolve(file)).href, (_, shoot) => shoot(basename(file, '.html')));
 }
 
-export const SCENES = { dashboard, values, cluster, partitioned, pages, reports };
+export const SCENES = { dashboard, values, cluster, partitioned, pages, reports, readme };
