@@ -6,14 +6,16 @@ import { adoptSome, evict, pickVictim } from "./eviction/policy";
 import { closeGaps, overTarget } from "./eviction/reclaim";
 import { expireFields } from "./expiry/fields";
 import { freeDeadKeys } from "./keyspace/flush";
-import { compactNodes, compactOne } from "./memory/compact";
-import { pagesOverLimit } from "./memory/grant";
+import { compactNodes, compactOne, hasGaps } from "./memory/compact";
+import { pagesInExcess } from "./memory/grant";
 import { indexSome } from "./search/indexer";
 import { SAVING } from "./snapshot/copy-on-write";
 import { state } from "./state";
 import { BLOCKS_PER_STEP, freeNodes } from "./value/nodes";
 
 const VICTIMS_PER_STEP: u32 = 64;
+/** Shrinking evicts no key while compaction can close gaps of over 1/GAPS_SHARE of the pages. */
+const GAPS_SHARE: u32 = 16;
 /** Leaves change their size class as they grow. Each class keeps this many slabs' worth of free blocks for that. */
 export const SPARE_SLABS: u32 = 4;
 
@@ -26,7 +28,7 @@ export function housekeep(): bool {
     || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS) || closeGaps())
     || compressInBackground();
   reviewBudget();
-  state().excessPages = min(state().excessPages, pagesOverLimit());
+  state().excessPages = min(state().excessPages, pagesInExcess());
   state().changing = 0;
   return busy;
 }
@@ -38,6 +40,8 @@ function shrink(): bool {
     compactOne();
     return true;
   }
+  // Victims leave gaps in many slabs faster than one compaction a step closes them.
+  if (hasGaps(GAPS_SHARE) && compactOne()) return true;
   let victims: u32 = 0;
   while (victims < VICTIMS_PER_STEP && overTarget() && state().garbageNodes == 0) {
     const victim = state().replicated != 0 ? 0 : pickVictim();

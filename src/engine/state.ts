@@ -64,8 +64,9 @@ export class State {
   hasCall: bool;
   /** A full journal is given up, and its script goes on (unit/undo.ts). */
   dropsJournal: bool;
-  /** The bytes that the unit may evict for lack of addresses; the pages by which units have left the limit exceeded. */
+  /** The bytes that the unit may evict for lack of addresses. */
   unitEvictable: u32;
+  /** The pages by which a unit, or lowering the limit, has left the limit exceeded. Working memory begins above them. */
   excessPages: u32;
   /** memory/margin.ts */
   marginPages: u32;

@@ -4,6 +4,7 @@ import { addDatabaseRule, setPolicy } from "../eviction/settings";
 import { setMeasuring } from "../hot/measure";
 import { MARGIN_MIN_PAGES, MARGIN_SHARE } from "../layout/budget";
 import { POLICY_BY_FREQUENCY } from "../layout/policy";
+import { pagesInExcess } from "../memory/grant";
 import { state } from "../state";
 import { ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
@@ -23,6 +24,8 @@ export function configure(
   s.marginPages = max(target / MARGIN_SHARE, MARGIN_MIN_PAGES);
   setPolicy(policy | (byFrequency != 0 ? POLICY_BY_FREQUENCY : 0));
   setLimit(pages);
+  // Far above a lowered limit, reads still need working memory, and eviction needs pages for its queues.
+  s.excessPages = pagesInExcess();
   s.protoMaxBulk = protoMaxBulk;
   s.notify = notify;
 }

@@ -68,3 +68,8 @@ export function nowSeconds(): u32 {
 export function pagesOverLimit(): u32 {
   return state().usedPages - min(state().usedPages, state().limitPages);
 }
+
+/** The same for `excessPages`. A shard's grant from a shared budget may itself exceed a `maxmemory` that was lowered. */
+export function pagesInExcess(): u32 {
+  return max(pagesOverLimit(), state().usedPages - min(state().usedPages, mostPages()));
+}

@@ -26,7 +26,7 @@ import { CONTEXT_PROTOCOL_SHIFT, UNIT_JOURNAL, UNIT_PART } from "../layout/unit"
 import { entryOfPart, Part } from "../cross-shard/part";
 import { shareLostWrite } from "../lost-write";
 import { compactOne } from "../memory/compact";
-import { ALL_PAGES, isGranted, pagesOverLimit } from "../memory/grant";
+import { ALL_PAGES, isGranted, pagesInExcess, pagesOverLimit } from "../memory/grant";
 import { canAllocate } from "../memory/heap";
 import { SLAB_SIZE } from "../memory/slab";
 import { payIndexDebt } from "../search/indexer";
@@ -75,7 +75,7 @@ export function leaveUnit(mayEvict: bool): void {
   if (mayEvict) enforceLimits();
   if (mayEvict && mustEvict()) makeSpaceAside(HEADER);
   reviewBudget();
-  s.excessPages = pagesOverLimit();
+  s.excessPages = pagesInExcess();
 }
 
 /** Other shards may pay instead, as for one value of the overdraft's size. */

@@ -3,7 +3,7 @@ import { checkQueues } from '../../support/queues.js';
 import { Random } from '../../support/random.js';
 import type { Arg } from '../../support/resp.js';
 import { Stack, type StackOptions } from '../../support/stack.js';
-import { names } from '../../support/values.js';
+import { housekeep, names } from '../../support/values.js';
 
 const MIB = 1024 ** 2;
 const BATCH = 100;
@@ -97,6 +97,27 @@ it('the option changes while the cache is full, and loses no key', async () => {
     expect(Number((await stack.line('DBSIZE')).slice(1))).toBeGreaterThan(0.98 * Number(keys.slice(1)));
   }
 });
+
+it.each([1, 2])(
+  'a lowered limit keeps the keys that were read, and they can be evicted later (%i shards)',
+  async (shards) => {
+    const stack = cache({ maxmemory: '128mb', shards });
+    const keys = names('k', 40_000);
+    const forAll = async (some: string[], requestOf: (key: string) => Arg[]) => {
+      for (let at = 0; at < some.length; at += BATCH) await stack.askAll(...some.slice(at, at + BATCH).map(requestOf));
+    };
+    const hot = keys.filter((_, i) => i % 8 === 0);
+    await forAll(keys, (key) => ['SET', key, 'x'.repeat(2000)]);
+    await forAll([...hot, ...hot], (key) => ['STRLEN', key]);
+    await stack.line('CONFIG SET maxmemory 16mb');
+    for (let round = 0; round < 10; round++) housekeep(stack);
+    checkQueues(stack);
+    expect(await stack.ask('EXISTS', ...hot)).toBe(`:${hot.length}\r\n`);
+    const bytes = 2000 * Number((await stack.line('DBSIZE')).slice(1));
+    expect(bytes).toBeGreaterThan(12 * MIB);
+    expect(bytes).toBeLessThan(16 * MIB);
+  },
+);
 
 it.each([4200, 5500, 6600, 7200, 8200, 9600, 11_000, 12_300, 14_400, 16_400])(
   'values of %i bytes take over three quarters of the limit',
