@@ -77,6 +77,14 @@ export function checkOptions(options: CachedOptions): void {
   leaseMsOf(options);
 }
 
+const OPTION_NAMES: readonly string[] = ['ttl', 'stale', 'tags', 'lease', 'signal', 'onError'];
+
+/** For `set`, where a Redis client's `{ EX: 60 }` would store the value for ever. */
+export function checkOptionNames(options: CachedOptions): void {
+  const unknown = Object.keys(options).find((name) => !OPTION_NAMES.includes(name));
+  if (unknown !== undefined) throw new TypeError(`expected options such as { ttl }, but got { ${unknown} }`);
+}
+
 function expiryWords(options: EntryOptions): string[] {
   checkOptions(options);
   const { ttl, stale = 0 } = options;

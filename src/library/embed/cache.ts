@@ -6,6 +6,7 @@ import { type CacheEvent, isTraced, traced } from './cache-events.js';
 import { Loader } from './cache-loader.js';
 import {
   type CachedOptions,
+  checkOptionNames,
   checkOptions,
   type EntryOptions,
   type InvalidateOptions,
@@ -139,6 +140,7 @@ export class Cache {
    */
   async set(key: string, value: unknown, options: EntryOptions = {}): Promise<boolean> {
     checkOptions(options);
+    checkOptionNames(options);
     const loaded = loadedOf(value, options);
     const [name, tags] = [checkedKey(key), [...tagsOf(options), ...loaded.addedTags]];
     return traced({ operation: 'set', key: name, tags }, async () => {

@@ -61,6 +61,7 @@ describe.each([false, true])('get, set and delete (local: %s)', (local) => {
     ];
     for (const set of failing)
       expect([await cache.set('k', 'old'), await set(), await cache.get('k')]).toEqual([true, false, undefined]);
+    await expect(cache.set('k', 1, { EX: 5 } as never)).rejects.toThrow('but got { EX }');
     await expect(cache.set('k', 1, { stale: '1h' })).rejects.toThrow('stale needs a ttl');
   });
 
