@@ -4,7 +4,7 @@
  */
 import { blobData, blobLength, dropBlob, newLentBlob, setBlobLength, shareBlob } from "../keyspace/blob";
 import { blobOfItem, flagsOf, SEPARATE, storedData, storedLength } from "../keyspace/item";
-import { COMPRESSED_HEADER } from "../layout/compression";
+import { COMPRESSED_HEADER, GAIN_SHARE } from "../layout/compression";
 import { isLiveItem } from "../memory/blocks";
 import { compressPart, TRIAL_BYTES } from "../snapshot/rdb/lzf";
 import { state } from "../state";
@@ -14,8 +14,6 @@ import { formatCompressed } from "./value";
 
 /** The input of one step, about 0.1 ms. Every inline string fits. */
 export const STEP_BYTES: u32 = 32 * 1024;
-/** A string must lose 1/GAIN_SHARE of its length, or it is not worth expanding at every read. */
-const GAIN_SHARE: u32 = 8;
 
 /** Begins to compress a plain string. Returns the work of the first step, in bytes of input. */
 export function beginTask(item: usize): u32 {

@@ -11,10 +11,11 @@ import { sharePages } from "../memory/grant";
 import { DATABASE_ENTRY, DATABASES, state } from "../state";
 import { countMany } from "../stats";
 import { weightOfItem } from "../value/value";
+import { tryCompression } from "./compressibility";
 import { entryAt, findInSample, NO_SLOT, sample, STORED } from "./sample";
 import {
-  addToSample, counterOf, NEW_COUNT, RETURNING_COUNT, setState, setWeight, simulateRead, simulateRemoval, simulateWrite,
-  thinSample,
+  addToSample, counterOf, forgetVictimsIfGrown, NEW_COUNT, RETURNING_COUNT, setState, setWeight, simulateRead,
+  simulateRemoval, simulateWrite, thinSample,
 } from "./simulation";
 import { applyInvalidations, keepTags } from "./tags";
 
@@ -36,6 +37,7 @@ function databaseOfRoot(root: Root): u32 {
 export function sampleLookup(root: Root, hash: u64, item: usize): void {
   if (command == C.CACHE_LEASE || (item != 0 && isValueless(item))) return;
   countForCurve(CURVE_SAMPLED);
+  if (item == 0) forgetVictimsIfGrown();
   const slot = findInSample(hash, databaseOfRoot(root));
   if (slot == NO_SLOT) {
     if (item != 0) sampleWrite(item, hash);
@@ -69,6 +71,7 @@ function countSimulatedMisses(slot: u32): void {
 
 export function sampleWrite(item: usize, hash: u64): void {
   if (isValueless(item)) return;
+  tryCompression(item);
   let slot = findInSample(hash, databaseOf(item));
   if (slot == NO_SLOT) slot = addToSample(hash, databaseOf(item));
   simulateValue(slot, item, <u32>entryAt(slot).state == CURVE_EVICTED ? RETURNING_COUNT : NEW_COUNT);

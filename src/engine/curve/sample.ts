@@ -38,6 +38,10 @@ export class Sample {
   invalidations: u32;
   waitingTags: u32;
   hasTaggedKeys: bool;
+  /** compressibility.ts: the writes so far, and the weights of those tried, as they are and compressed. */
+  writes: u32;
+  triedBytes: f32;
+  compressedBytes: f32;
 }
 
 @unmanaged
@@ -62,9 +66,11 @@ export class Entry {
   hasTags: bool;
 }
 
-const SIMULATIONS: usize = SAMPLE + 64;
+const SIMULATIONS: usize = SAMPLE + 128;
 export const WAITING_TAGS: usize = SAMPLE + PAGE;
-const BUCKETS: usize = WAITING_TAGS + 2 * PAGE;
+export const TRIAL_OUTPUT: usize = WAITING_TAGS + 2 * PAGE;
+export const TRIAL_OUTPUT_SIZE: u32 = 2 * PAGE;
+const BUCKETS: usize = TRIAL_OUTPUT + TRIAL_OUTPUT_SIZE;
 const ENTRIES: usize = BUCKETS + 4 * SLOTS_MAX;
 /** Four u32 for each slot (tags.ts). */
 export const TAGS: usize = ENTRIES + 16 * SLOTS_MAX;

@@ -6,9 +6,10 @@
  * Sizes are multiples of what the real cache holds of the sample when it is full. That cancels most of the sample's
  * noise, and accounts for compression and for memory that no key has.
  */
-import { CURVE_REAL_SIZE, CURVE_SIZES } from "../layout/curve";
+import { CURVE_EVICTED, CURVE_REAL_SIZE, CURVE_SIZES } from "../layout/curve";
 import { sharePages } from "../memory/grant";
 import { state } from "../state";
+import { compressionFactor } from "./compressibility";
 import {
   countersAt, entryAt, firstSlotOf, printAt, printOf, sample, simulationAt, slotCount, STORED, WAYS, waysWith,
 } from "./sample";
@@ -61,7 +62,7 @@ function setCounter(slot: u32, size: u32, count: u32): void {
 export function simulateWrite(slot: u32, count: u32): void {
   const own = sample();
   const pages = own.fullPages != 0 && own.fullShare == sharePages() ? own.fullPages : sharePages();
-  const realBytes = <f64>own.storedBytes * max(<f64>pages / max<u32>(state().usedPages, 1), 1);
+  const realBytes = <f64>own.storedBytes * max(<f64>pages / max<u32>(state().usedPages, 1), 1) * compressionFactor();
   for (let size: u32 = 0; size < CURVE_SIZES; size++) {
     if (counterOf(slot, size) == 0) setCounter(slot, size, count);
     const limit = realBytes * <f64>(1 << size) / <f64>(1 << CURVE_REAL_SIZE);
@@ -163,6 +164,23 @@ export function thinSample(): void {
   }
 }
 
+/**
+ * Forgets the evicted keys once the limit has risen by an eighth. They miss only because the cache is filling again, so
+ * still more memory would not save them. Smaller changes are routine, as the groups on a node share its memory.
+ */
+export function forgetVictimsIfGrown(): void {
+  const own = sample();
+  if (own.fullShare == 0 || sharePages() <= own.fullShare + own.fullShare / 8) return;
+  own.fullShare = 0;
+  for (let slot: u32 = 0; slot < slotCount(); slot++) {
+    if (load<u16>(printAt(slot)) == 0) continue;
+    if (<u32>entryAt(slot).state == CURVE_EVICTED) forget(slot);
+    if (entryAt(slot).state != STORED) continue;
+    // The simulated policy has evicted other keys than the real one.
+    for (let size = CURVE_REAL_SIZE; size < CURVE_SIZES; size++) setCounter(slot, size, max(counterOf(slot, size), NEW_COUNT));
+  }
+}
+
 /** An empty sample begins again with all keys. */
 export function forgetDatabase(database: u32): void {
   for (let first: u32 = 0; first < slotCount() && sample().keys != 0; first += WAYS) {
@@ -170,5 +188,8 @@ export function forgetDatabase(database: u32): void {
       if (<u32>entryAt(first + ctz(ways)).database == database) forget(first + ctz(ways));
     }
   }
-  if (sample().keys == 0) sample().mask = 0;
+  const own = sample();
+  if (own.keys != 0) return;
+  own.mask = own.writes = 0;
+  own.triedBytes = own.compressedBytes = 0;
 }

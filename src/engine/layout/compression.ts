@@ -15,3 +15,5 @@ export const COMPRESSED_SLOT_BITS: u32 = 11;
 export const COMPRESS_MIN: u32 = 1024;
 /** A read expands a string in one step, which takes about a millisecond at this length. */
 export const COMPRESS_MAX: u32 = 1048576;
+/** A string must lose 1/GAIN_SHARE of its length, or it is not worth expanding at every read. */
+export const GAIN_SHARE: u32 = 8;

@@ -56,6 +56,25 @@ it.each([
   120_000,
 );
 
+it.each([true, false])('foresees that a smaller cache would compress (%s)', async (maxmemoryCompression) => {
+  const stack = new Stack({ maxmemory: '32mb', maxmemoryPolicy: 'allkeys-lru', maxmemoryCompression });
+  await each(stack, 4000, (i) => ['SET', i, VALUE]);
+  await each(stack, 4000, (i) => ['STRLEN', i]);
+  const misses = estimateOf(stack).points[0]?.misses;
+  if (maxmemoryCompression) expect(misses).toBe(0);
+  else expect(misses).toBeGreaterThan(2000);
+});
+
+it('asks for no more memory while a cache that has got enough fills again', async () => {
+  const stack = new Stack({ maxmemory: '8mb', maxmemoryPolicy: 'allkeys-lru' });
+  await each(stack, 3000, (i) => ['SET', i, VALUE]);
+  await stack.line('CONFIG SET maxmemory 16mb');
+  await each(stack, 3000, (i) => ['STRLEN', i]);
+  const [, , today, ...larger] = estimateOf(stack).points.map(({ misses }) => misses);
+  expect(today).toBeGreaterThan(900);
+  expect(larger).toEqual([today, today]);
+});
+
 describe('the miss of a key', () => {
   const KEYS = 600;
   const none = { evicted: 0, expired: 0, invalidated: 0, unknown: 0 };

@@ -19,8 +19,9 @@ export function fillMissCurve({ advice, points, causes, lookups, maxmemory, seco
     );
   });
   const share = (misses: number): string => WRITE.share(misses / lookups);
-  const whose = servers === 1 ? '' : ` on ${counted(servers, 'server')}; the memory is that of each node`;
-  const parts = `Today, ${share(evicted)} miss keys that were evicted (blue). No memory saves the rest (grey): ${share(expired)} expired, ${share(invalidated)} invalidated, ${share(unknown)} never stored.`;
+  const whose =
+    servers === 1 ? '' : ` on the ${counted(servers, 'server')} that answered; the memory is that of each node`;
+  const parts = `Today, ${share(evicted)} miss keys that were evicted (blue). No memory saves the rest (grey): ${share(expired)} expired, ${share(invalidated)} invalidated, ${share(unknown)} never stored. That last share falls while a cache fills.`;
   replaceIfChanged('#curve-advice', [document.createTextNode(advice)]);
   replaceIfChanged('#curve', columns);
   $('#curve-note').textContent =
