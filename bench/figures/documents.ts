@@ -5,7 +5,7 @@ import { figureOf, peersText, type Stored } from './measured.js';
 import { missesChartOf } from './misses-chart.js';
 import type { PartName } from './parts.js';
 import { SECTIONS } from './sections.js';
-import { paragraphs, ratioCell, tableOf } from './tables.js';
+import { paragraphs, tableOf } from './tables.js';
 
 export const README_TABLE = /(?<=<!-- figures -->\n)[\s\S]*?(?=<!-- \/figures -->)/;
 
@@ -24,7 +24,7 @@ const README_ROWS: readonly (readonly [title: string, part: PartName, metric: st
   ['… CPU time per lookup', 'real-text', 'cpu'],
   ['… median latency', 'real-text', 'p50'],
   ['a full cache of random bytes: misses', 'real', 'misses'],
-  ['… missed bytes', 'real', 'missed-bytes'],
+  ['… bytes that had to be loaded again', 'real', 'missed-bytes'],
   ['memory of an empty server', 'memory', 'memory/plain/0x'],
   ['GET, 50 clients', 'requests', 'plain/GET-p1/per-second'],
   ['… with pipelines of 16', 'requests', 'plain/GET-p16/per-second'],
@@ -46,11 +46,14 @@ function readmeTableOf(stored: Stored): string {
   const rows = README_ROWS.flatMap(([title, part, metric]) => {
     const figure = figureOf(stored[part], metric);
     if (figure === undefined) return [];
-    return [[title, ...[figure.ours, figure.theirs].map((n) => formatWithUnit(n, figure.unit)), ratioCell(figure)]];
+    const { ours, theirs, unit } = figure;
+    const best = unit === 'per second' ? Math.max(ours, theirs) : Math.min(ours, theirs);
+    const cellOf = (n: number): string => (n === best ? `**${formatWithUnit(n, unit)}**` : formatWithUnit(n, unit));
+    return [[title, cellOf(ours), cellOf(theirs)]];
   });
   const { requests } = stored;
   const origin =
     requests &&
-    `Measured against ${peersText(requests)}, on Node.js ${requests.machine.node} and ${requests.machine.cores} cores shared with the client.`;
-  return `${paragraphs(tableOf(['', 'ringshard', 'the better of Redis and Valkey', 'ratio'], rows), origin ?? '')}\n`;
+    `The better figure is bold. These are ${peersText(requests)}, and Node.js ${requests.machine.node}, on ${requests.machine.cores} cores shared with the client.`;
+  return `${paragraphs(tableOf(['', 'ringshard', 'the better of Redis and Valkey'], rows), origin ?? '')}\n`;
 }

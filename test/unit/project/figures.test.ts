@@ -38,7 +38,7 @@ it('shows the median of the ratios to the peer that is better at each figure', (
 it("has a figure for each of the README's ten rows, and changes nothing around them", () => {
   const readme = documentsOf(stored, 'Before.\n<!-- figures -->\nold\n<!-- /figures -->\nAfter.\n')['README.md'];
   expect(readme).toMatch(/^Before\.\n<!-- figures -->\n\|.*\.\n<!-- \/figures -->\nAfter\.\n$/s);
-  expect(readme?.match(/\dx \|$/gm)).toHaveLength(10);
+  expect(readme?.match(/^\|.*\*\*/gm)).toHaveLength(10);
 });
 
 it('compares three nodes with Redis and the floor, and a far follower with its leader', () => {
@@ -62,5 +62,5 @@ it('leads with the real cache, shows its caveats, and leaves out what is not sto
   const page = documents['docs/performance.md'];
   expect(page?.match(/(?<=^## ).*/gm)).toEqual(['A real cache', 'One node', 'The floor', 'Method']);
   expect(page).toContain('| 300 us | 200 us | 400 us | 100 us |\n\nThe generator was late.');
-  expect(documents['README.md']).toContain('| a full cache of random bytes: misses | 15 % | 20 % | 0.75x |\n');
+  expect(documents['README.md']).toContain('| a full cache of random bytes: misses | **15 %** | 20 % |\n');
 });
