@@ -1,7 +1,7 @@
 /** The command line of bench:cluster. */
 import { FAR_READS, IDLE_ROWS, REPLICATED_ROWS, STORAGE_KINDS, TAKEOVERS } from '../figures/rows.js';
-import { LOGGED_REQUESTS } from '../scripts/workloads.js';
 import { commandLine, type OptionsOf } from '../support/options.js';
+import { LOGGED_REQUESTS } from '../support/workloads.js';
 
 export const ROLES = ['leader', 'follower'] as const;
 export const ROLE_REQUESTS = LOGGED_REQUESTS.filter(({ name }) => !name.startsWith('MULTI'));

@@ -2,10 +2,10 @@
 import type { Cluster } from '../../test/support/cluster/cluster.js';
 import type { ClusterNode } from '../../test/support/cluster/node.js';
 import { runBullmq } from '../scripts/bullmq.js';
-import { runWorkloads } from '../scripts/throughput.js';
 import type { Metrics } from '../support/metrics.js';
 import { matchesFilter } from '../support/options.js';
 import type { RunningServer } from '../support/servers.js';
+import { runWorkloads } from '../support/throughput.js';
 import { type Options, ROLE_REQUESTS, ROLES } from './options.js';
 import { buildsOf, startCluster } from './run.js';
 

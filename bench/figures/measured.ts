@@ -2,12 +2,12 @@
 
 import { REDIS_PEERS } from '../../test/support/installed.js';
 import { bestPeer, ratioOf } from '../support/comparison.js';
+import { OURS } from '../support/contestants.js';
 import type { Unit } from '../support/format.js';
 import type { Machine } from '../support/machine.js';
 import type { Metric } from '../support/metrics.js';
 import type { JsonReport } from '../support/report.js';
 import { type Spread, spreadOf } from '../support/statistics.js';
-import { OURS } from '../types/context.js';
 import type { PartName } from './parts.js';
 import { caseOf, type Mode, type Row } from './rows.js';
 

@@ -1,7 +1,8 @@
 /** The headline figures: what is measured, and what the documents call it. */
-import { type Data, SMALL_DATA } from '../scripts/throughput.js';
-import { ALONE, EVALSHA, GET, MULTI, PIPELINED, SET, SINGLE, type Workload } from '../scripts/workloads.js';
+
 import { valueText } from '../support/requests.js';
+import { type Data, SMALL_DATA } from '../support/throughput.js';
+import { ALONE, EVALSHA, GET, MULTI, PIPELINED, SET, SINGLE, type Workload } from '../support/workloads.js';
 
 /**
  * How the servers keep their data. `cluster` is three nodes against a single peer that syncs every write, and

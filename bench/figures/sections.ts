@@ -1,10 +1,10 @@
 /** The sections of docs/performance.md. One whose parts are not stored is empty. */
 
-import { KEYS } from '../scripts/workloads.js';
 import { SELECTIONS } from '../search/selective.js';
 import { REDIS_COLUMNS } from '../support/comparison.js';
+import { FLOOR, OURS } from '../support/contestants.js';
 import { countText, formatNumber, formatRatio } from '../support/format.js';
-import { FLOOR, OURS } from '../types/context.js';
+import { KEYS } from '../support/workloads.js';
 import { CHART_TITLE } from './chart.js';
 import { cpuOf, figureOf, type Measured, medianOf, peersText, type Stored, throughputOf } from './measured.js';
 import { PART_NAMES } from './parts.js';

@@ -1,7 +1,8 @@
 /** The tables that the documents share. A row without figures is left out, and so is a table without rows. */
+
+import { OURS } from '../support/contestants.js';
 import { formatRatio, formatWithUnit, type Unit } from '../support/format.js';
 import { markdownTable } from '../support/table.js';
-import { OURS } from '../types/context.js';
 import { cpuOf, type Figure, figureOf, medianOf, metricOf, type Samples, throughputOf } from './measured.js';
 import { MEMORY_STEPS, type Mode, memoryIdOf, ONE_NODE_MODES, type Row } from './rows.js';
 

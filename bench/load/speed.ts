@@ -9,13 +9,13 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runRedisBenchmark } from '../server/redis-benchmark.js';
 import { outputOf } from '../support/children.js';
 import type { Unit } from '../support/format.js';
 import { type LoadResult, lengthArgs, runLoad } from '../support/load.js';
 import type { Metrics } from '../support/metrics.js';
 import { matchesFilter } from '../support/options.js';
 import { cpuSeconds, endedChildrenCpuSeconds } from '../support/process-stats.js';
+import { runRedisBenchmark } from '../support/redis-benchmark.js';
 import { withClient } from '../support/resp-client.js';
 import { rotated } from '../support/rounds.js';
 import { printProgress } from '../support/run.js';

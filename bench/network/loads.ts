@@ -1,8 +1,8 @@
 /** The loads of bench:network. Each has a caller for every given port, and keys that begin with `prefix`. */
 import { Queue, Worker } from 'bullmq';
 import { Random } from '../../test/support/random.js';
-import { VALUE } from '../scripts/workloads.js';
 import { RespClient, withClient } from '../support/resp-client.js';
+import { VALUE } from '../support/workloads.js';
 
 const LIMITER =
   "local count = redis.call('INCR', KEYS[1]) if count == 1 then redis.call('PEXPIRE', KEYS[1], 1000) end return count";

@@ -1,10 +1,11 @@
 /** `npm run bench -- requests`: the published rows of single commands and of memory. See `--help`. */
+
+import { COLUMNS } from '../support/contestants.js';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { runBenchmark } from '../support/run.js';
-import { COLUMNS } from '../types/context.js';
 import { measureAll } from './measure.js';
 import { COMMAND_LINE } from './options.js';
 

@@ -18,8 +18,9 @@ import {
   type Row,
   workloadsOf,
 } from '../figures/rows.js';
-import { type Data, runPrepared, runWorkloads } from '../scripts/throughput.js';
-import { VALUE, type Workload } from '../scripts/workloads.js';
+import { BASELINE, buildCommands, infoNumber, OURS } from '../support/contestants.js';
+import { batchesOf, drive } from '../support/drive.js';
+import { floorCommand } from '../support/floor.js';
 import { countText } from '../support/format.js';
 import type { Metrics } from '../support/metrics.js';
 import { matchesFilter } from '../support/options.js';
@@ -35,9 +36,8 @@ import {
   withServer,
   withServers,
 } from '../support/servers.js';
-import { BASELINE, buildCommands, infoNumber, OURS } from '../types/context.js';
-import { batchesOf, drive } from '../types/drive.js';
-import { floorCommand } from '../types/floor.js';
+import { type Data, runPrepared, runWorkloads } from '../support/throughput.js';
+import { VALUE, type Workload } from '../support/workloads.js';
 import type { Options } from './options.js';
 
 /** The servers are filled with this many keys at a time, which bounds the memory of the encoded requests. */

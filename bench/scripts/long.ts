@@ -3,10 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Generator } from '../server/generator/client.js';
 import { shardOfSlot, slotOf } from '../support/built.js';
 import { burn } from '../support/burner.js';
+import { OURS, ourCommand } from '../support/contestants.js';
 import { withClient } from '../support/resp-client.js';
 import { rotated } from '../support/rounds.js';
 import { type RunningServer, withLog, withServers } from '../support/servers.js';
-import { OURS, ourCommand } from '../types/context.js';
 import type { Context } from './options.js';
 
 const STRINGS = { keys: { prefix: '{a}:', count: 10_000 }, valueBytes: 64 };

@@ -1,6 +1,7 @@
 /** `npm run bench -- scripts`: scripts and transactions against Redis, Valkey and their targets. See `--help`. */
 
 import { ratioOf } from '../support/comparison.js';
+import { COLUMNS, OURS, ourCommand } from '../support/contestants.js';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
@@ -8,13 +9,12 @@ import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { redisCommand, withLog } from '../support/servers.js';
 import { below, judge, type Limits, type Target, targetTable, timesFaster } from '../support/targets.js';
-import { COLUMNS, OURS, ourCommand } from '../types/context.js';
+import { measureThroughput } from '../support/throughput.js';
+import { LOGGED_REQUESTS, PLAIN_LUA, REQUESTS } from '../support/workloads.js';
 import { measureBullmq } from './bullmq.js';
 import { measureFirst } from './first.js';
 import { measureLong } from './long.js';
 import { COMMAND_LINE, type Context, PARTS } from './options.js';
-import { measureThroughput } from './throughput.js';
-import { LOGGED_REQUESTS, PLAIN_LUA, REQUESTS } from './workloads.js';
 
 const MEASURE: Readonly<Record<(typeof PARTS)[number], (context: Context) => Promise<void>>> = {
   requests: (context) => measureThroughput(context, context.options.log ? LOGGED_REQUESTS : REQUESTS),

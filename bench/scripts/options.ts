@@ -2,7 +2,7 @@
 import type { Metrics } from '../support/metrics.js';
 import { commandLine, type OptionsOf } from '../support/options.js';
 import type { ServerCommand } from '../support/servers.js';
-import { LOGGED_REQUESTS, PLAIN_LUA, REQUESTS } from './workloads.js';
+import { LOGGED_REQUESTS, PLAIN_LUA, REQUESTS } from '../support/workloads.js';
 
 export const PARTS = ['requests', 'lua', 'bullmq', 'first', 'long'] as const;
 const ROWS = [...new Set([...LOGGED_REQUESTS, ...REQUESTS, ...PLAIN_LUA].map(({ name }) => name)), 'BullMQ'];

@@ -1,6 +1,7 @@
 /** Closed-loop GET and SET: throughput, latency and server CPU time per request. */
 import { freemem } from 'node:os';
 import type { Unit } from '../support/format.js';
+import { runRedisBenchmark } from '../support/redis-benchmark.js';
 import { rotated } from '../support/rounds.js';
 import { printProgress } from '../support/run.js';
 import type { RunningServer } from '../support/servers.js';
@@ -8,7 +9,6 @@ import { withServers } from '../support/servers.js';
 import { type Context, commandOf, isWanted } from './context.js';
 import { checkFilled, empty, fill, KEY_PREFIX } from './fill.js';
 import type { Latency } from './generator/messages.js';
-import { runRedisBenchmark } from './redis-benchmark.js';
 
 const SECTION = 'throughput';
 const CONNECTIONS = 50;

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { ioThreadsForCores } from '../../dist/config/machine/cores.js';
-import { runRedisBenchmark } from '../server/redis-benchmark.js';
+import { runRedisBenchmark } from '../support/redis-benchmark.js';
 import { RespClient, withClient } from '../support/resp-client.js';
 import { type RunningServer, ringshardCommand, type ServerCommand, withServers } from '../support/servers.js';
 import SHAPE from './shape.json' with { type: 'json' };

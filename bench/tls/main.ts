@@ -1,11 +1,11 @@
 /** `npm run bench -- tls`: GET and SET over TLS from redis-benchmark, compared with Redis and Valkey. See `--help`. */
 
-import { runRedisBenchmark } from '../server/redis-benchmark.js';
 import { makeCertificates } from '../support/certificates.js';
 import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import { findPeers, needProgram, REDIS_AND_VALKEY } from '../support/peers.js';
+import { runRedisBenchmark } from '../support/redis-benchmark.js';
 import { publish } from '../support/report.js';
 import { type Measurement, measureLoads } from '../support/rounds.js';
 import { runBenchmark } from '../support/run.js';

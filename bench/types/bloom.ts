@@ -1,9 +1,11 @@
 /** Throughput of Bloom filters, as a share of that of SADD to one set of as many elements. */
+
+import { ourCommand } from '../support/contestants.js';
+import { batchesOf, drive } from '../support/drive.js';
 import { countText } from '../support/format.js';
 import { compare, recordShare, type Workload } from './compare.js';
-import { type Context, ourCommand } from './context.js';
+import type { Context } from './context.js';
 import { elementName, type Fill, OK, ONE, store, VALUE } from './data.js';
-import { batchesOf, drive } from './drive.js';
 
 export const BLOOM_WORKLOADS = ['BF.ADD', 'BF.EXISTS'] as const;
 const ITEM_BYTES = VALUE.length;

@@ -1,14 +1,16 @@
 /** Runs workloads on several servers in alternating rounds, and records throughput and CPU time. */
+
+import { runAlternately, type Total } from '../support/alternate.js';
+import { FLOOR, OURS } from '../support/contestants.js';
+import { type Batch, batchesOf, type Expected } from '../support/drive.js';
+import { floorBatches } from '../support/floor.js';
 import type { Unit } from '../support/format.js';
 import { Random } from '../support/requests.js';
 import { rotated } from '../support/rounds.js';
 import { printProgress } from '../support/run.js';
 import { type RunningServer, type ServerCommand, withServers } from '../support/servers.js';
-import { runAlternately, type Total } from './alternate.js';
-import { type Context, FLOOR, OURS, selected } from './context.js';
+import { type Context, selected } from './context.js';
 import type { Fill } from './data.js';
-import { type Batch, batchesOf, type Expected } from './drive.js';
-import { floorBatches } from './floor.js';
 import type { WorkloadName } from './options.js';
 
 export const CONNECTIONS = 50;

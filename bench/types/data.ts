@@ -1,7 +1,8 @@
 /** Generates strings, hashes and sets, and stores them. */
+
+import { batchesOf, drive } from '../support/drive.js';
 import { keyOf, valueText } from '../support/requests.js';
 import type { RunningServer } from '../support/servers.js';
-import { batchesOf, drive } from './drive.js';
 
 export const VALUE = valueText(64);
 export const VALUE_REPLY = `$${VALUE.length}\r\n${VALUE}\r\n`;

@@ -2,8 +2,9 @@
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Generator } from '../server/generator/client.js';
+import { buildCommands } from '../support/contestants.js';
 import { type RunningServer, withServers } from '../support/servers.js';
-import { buildCommands, type Context } from './context.js';
+import type { Context } from './context.js';
 
 const STRINGS = { keys: { prefix: 'key:', count: 10_000 }, valueBytes: 64 };
 /** GETs run for this long before a command, and after it, while its garbage is freed. */

@@ -1,8 +1,10 @@
 /** Throughput on JSON documents: whole ones against strings, and one number in a large one against that in a small one. */
+
+import { ourCommand } from '../support/contestants.js';
+import { batchesOf, drive } from '../support/drive.js';
 import { compare, recordShare, type Workload } from './compare.js';
-import { type Context, ourCommand } from './context.js';
+import type { Context } from './context.js';
 import { type Fill, OK } from './data.js';
-import { batchesOf, drive } from './drive.js';
 import type { WorkloadName } from './options.js';
 
 const KEYS = 1000;

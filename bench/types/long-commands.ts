@@ -1,7 +1,8 @@
 /** Commands over `size` elements, an even number, with their data and replies. */
+
+import type { Expected } from '../support/drive.js';
 import { bulkReplyBytes } from '../support/requests.js';
 import { type Fill, store, VALUE, VALUE_REPLY } from './data.js';
-import type { Expected } from './drive.js';
 import type { WorkloadName } from './options.js';
 import {
   arrayReply,

@@ -1,12 +1,12 @@
 /** How long other clients' GETs wait while one client runs long commands in a loop. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Generator } from '../server/generator/client.js';
+import { call, type Expected } from '../support/drive.js';
 import { countText, type Unit } from '../support/format.js';
 import { rotated } from '../support/rounds.js';
 import { type RunningServer, withServers } from '../support/servers.js';
 import { type Context, selected } from './context.js';
 import { VALUE } from './data.js';
-import { call, type Expected } from './drive.js';
 import { orderedCommands, unorderedCommands } from './long-commands.js';
 
 const STRINGS = { keys: { prefix: 'key:', count: 10_000 }, valueBytes: VALUE.length };

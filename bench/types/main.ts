@@ -1,6 +1,7 @@
 /** `npm run bench -- types`: the data types against Redis and Valkey, and against their targets. See `--help`. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { COLUMNS, ourCommand } from '../support/contestants.js';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import { UsageError } from '../support/options.js';
@@ -11,7 +12,7 @@ import { redisCommand } from '../support/servers.js';
 import { judge, targetTable } from '../support/targets.js';
 import { measureBloom } from './bloom.js';
 import { CONNECTIONS } from './compare.js';
-import { COLUMNS, type Context, ourCommand } from './context.js';
+import type { Context } from './context.js';
 import { measureDelete } from './delete.js';
 import { measureJson } from './json.js';
 import { measureJsonLong } from './json-long.js';

@@ -1,12 +1,13 @@
 /** Memory of each type, from the growth of a fresh server when filled. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { infoNumber } from '../support/contestants.js';
+import { batchesOf, drive } from '../support/drive.js';
 import { countText } from '../support/format.js';
 import { residentBytes } from '../support/process-stats.js';
 import { valueText } from '../support/requests.js';
 import { type RunningServer, withServer } from '../support/servers.js';
-import { type Context, infoNumber, selected } from './context.js';
+import { type Context, selected } from './context.js';
 import { FILL_CONNECTIONS, SMALL, store, VALUE } from './data.js';
-import { batchesOf, drive } from './drive.js';
 import type { WorkloadName } from './options.js';
 import { makePending, type Shape, storeLists, storeSortedSets, storeStreams } from './ordered-data.js';
 

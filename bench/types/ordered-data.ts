@@ -1,8 +1,9 @@
 /** Generates lists, sorted sets and streams, stores them, and predicts the replies that read them. */
+
+import { batchesOf, call, drive, type Expected } from '../support/drive.js';
 import { encodeRequest } from '../support/requests.js';
 import type { RunningServer } from '../support/servers.js';
 import { BATCH_ELEMENTS, elementName, elementsPerRequest, INTEGER, OK } from './data.js';
-import { batchesOf, call, drive, type Expected } from './drive.js';
 
 export const ELEMENT_BYTES = 16;
 /** A prime above any size, so that multiplying by it permutes the indexes. */

@@ -1,10 +1,11 @@
 /** Throughput of lists, sorted sets and streams: updates, access by rank, ranges, and a queue. */
+
+import { floorCommand } from '../support/floor.js';
 import { countText } from '../support/format.js';
 import type { Random } from '../support/requests.js';
 import { CONNECTIONS, compare, type Workload } from './compare.js';
 import type { Context } from './context.js';
 import { type Fill, INTEGER, ONE, SMALL, VALUE, VALUE_REPLY } from './data.js';
-import { floorCommand } from './floor.js';
 import {
   arrayReply,
   bulk,

@@ -1,12 +1,13 @@
 /** Extra memory of a save during which every field changes. The disk is stalled, or the save would end first. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { infoNumber, OURS, ourCommand } from '../support/contestants.js';
+import { call } from '../support/drive.js';
 import { countText, type Unit } from '../support/format.js';
 import { residentBytes } from '../support/process-stats.js';
 import { withClient } from '../support/resp-client.js';
 import { withServer } from '../support/servers.js';
-import { type Context, infoNumber, OURS, ourCommand } from './context.js';
+import type { Context } from './context.js';
 import { store, VALUE } from './data.js';
-import { call } from './drive.js';
 
 const STALL_DISK = new URL('./stall-disk.mjs', import.meta.url).href;
 const FIELDS = 10_000;

@@ -1,7 +1,8 @@
 /** CPU time of commands whose two keys are on different shards. */
 import { shardOfSlot, slotOf } from '../support/built.js';
+import { buildCommands } from '../support/contestants.js';
 import { compare, type Workload } from './compare.js';
-import { buildCommands, type Context } from './context.js';
+import type { Context } from './context.js';
 import { elementName, ONE, storeStrings, stringKey, VALUE } from './data.js';
 
 const SHARDS = 4;

@@ -1,12 +1,12 @@
 /** The targets of bench:types. Ratios are to the better of Redis and Valkey, unless the text names the baseline. */
 
 import { ratioOf } from '../support/comparison.js';
+import { BASELINE, OURS } from '../support/contestants.js';
 import { countText } from '../support/format.js';
 import type { Metrics } from '../support/metrics.js';
 import { below, type Limits, shareOf, type Target, timesFaster } from '../support/targets.js';
 import { BLOOM_WORKLOADS } from './bloom.js';
 import { PIPELINES } from './compare.js';
-import { BASELINE, OURS } from './context.js';
 import { JSON_SHARES } from './json.js';
 
 /** The reference for commands over shards: CPU microseconds of a COPY done with messages instead of lent shards. */

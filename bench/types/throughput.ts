@@ -1,10 +1,12 @@
 /** Throughput of single-key commands: hashes and sets against the peers, strings against another build. */
+
+import { buildCommands } from '../support/contestants.js';
+import { floorCommand } from '../support/floor.js';
 import { countText } from '../support/format.js';
 import type { Random } from '../support/requests.js';
 import { compare, type Workload } from './compare.js';
-import { buildCommands, type Context } from './context.js';
+import type { Context } from './context.js';
 import { elementName, type Fill, OK, ONE, SMALL, store, storeStrings, stringKey, VALUE, VALUE_REPLY } from './data.js';
-import { floorCommand } from './floor.js';
 
 const FIELD_BYTES = 16;
 const MEMBER_BYTES = VALUE.length;

@@ -1,7 +1,7 @@
 /** Unit tests of the benchmarks' statistics, parsers and Zipf sampler. */
 import { describe, expect, it } from 'vitest';
-import { parseReport } from '../../bench/server/redis-benchmark.js';
 import { GetReplies } from '../../bench/support/get-replies.js';
+import { parseReport } from '../../bench/support/redis-benchmark.js';
 import { Random } from '../../bench/support/requests.js';
 import { ratios, spreadOf } from '../../bench/support/statistics.js';
 import { Zipf } from '../../bench/support/zipf.js';

@@ -1,10 +1,10 @@
 /** Smoke test of bench:types, and its check of replies. */
 
 import { expect, it } from 'vitest';
+import { ourCommand } from '../../bench/support/contestants.js';
+import { call } from '../../bench/support/drive.js';
 import { withServer } from '../../bench/support/servers.js';
 import type { Verdict } from '../../bench/support/targets.js';
-import { ourCommand } from '../../bench/types/context.js';
-import { call } from '../../bench/types/drive.js';
 import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 

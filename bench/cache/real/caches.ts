@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import { resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { BASELINE, buildCommands, infoNumber } from '../../support/contestants.js';
 import { type LoadResult, runLoad } from '../../support/load.js';
 import type { Peers } from '../../support/peers.js';
 import { withClient } from '../../support/resp-client.js';
@@ -13,7 +14,6 @@ import {
   type ServerCommand,
   withLog,
 } from '../../support/servers.js';
-import { BASELINE, buildCommands, infoNumber } from '../../types/context.js';
 import type { Options } from '../options.js';
 
 export const MEMCACHED = 'memcached';

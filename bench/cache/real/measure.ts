@@ -1,6 +1,7 @@
 /** `npm run bench -- cache --real`: full caches of equal resident memory take turns under an open loop of lookups. */
 import { decodeHistogram, merged, microsAt } from '../../../dist/cli/load/result/histogram.js';
 import type { Latency } from '../../../dist/cli/load/result/result.js';
+import { COLUMNS, OURS } from '../../support/contestants.js';
 import { countText, formatNumber } from '../../support/format.js';
 import { type LoadResult, lengthArgs, lowerHelperThreads } from '../../support/load.js';
 import { type MetricInfo, Metrics } from '../../support/metrics.js';
@@ -12,7 +13,6 @@ import { printProgress } from '../../support/run.js';
 import { type RunningServer, withServers } from '../../support/servers.js';
 import { spreadOf } from '../../support/statistics.js';
 import { judge, shareOf, type Target, targetTable } from '../../support/targets.js';
-import { COLUMNS, OURS } from '../../types/context.js';
 import type { Options } from '../options.js';
 import { commandsOf, evictionsOf, keysOf, lookUp, MEMCACHED, MIB, settleLog } from './caches.js';
 import { calibrate, residentMebibytes } from './calibrate.js';

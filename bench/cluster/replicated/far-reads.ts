@@ -1,12 +1,12 @@
 /** GETs at the leader and at a follower, with delay between the nodes, while other keys are written. */
 import { sleep } from '../../../test/support/wait.js';
 import { FAR_READS } from '../../figures/rows.js';
-import { prepare, runFor } from '../../scripts/throughput.js';
-import { GET, SINGLE, VALUE } from '../../scripts/workloads.js';
 import type { Metrics } from '../../support/metrics.js';
 import { type Reply, type RespClient, withClient } from '../../support/resp-client.js';
 import { rotated } from '../../support/rounds.js';
 import { MAIN } from '../../support/servers.js';
+import { prepare, runFor } from '../../support/throughput.js';
+import { GET, SINGLE, VALUE } from '../../support/workloads.js';
 import { type Options, ROLES } from '../options.js';
 import { serverOf } from '../roles.js';
 import { startNodes } from './contestants.js';

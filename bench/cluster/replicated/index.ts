@@ -2,15 +2,15 @@
 import type { RedisPeer } from '../../../test/support/installed.js';
 import { sleep } from '../../../test/support/wait.js';
 import { IDLE_ROWS, REPLICATED_RUNS, workloadsOf } from '../../figures/rows.js';
-import { prepare, runFor, runPrepared } from '../../scripts/throughput.js';
-import type { Workload } from '../../scripts/workloads.js';
+import { COLUMNS, OURS } from '../../support/contestants.js';
 import { countText } from '../../support/format.js';
 import { Metrics } from '../../support/metrics.js';
 import { matchesFilter } from '../../support/options.js';
 import { findPeers } from '../../support/peers.js';
 import { publish } from '../../support/report.js';
 import { printProgress } from '../../support/run.js';
-import { COLUMNS, OURS } from '../../types/context.js';
+import { prepare, runFor, runPrepared } from '../../support/throughput.js';
+import type { Workload } from '../../support/workloads.js';
 import { COMMAND_LINE, type Options } from '../options.js';
 import { Fleet } from '../partitioned/fleet.js';
 import { idlePercent } from '../partitioned/requests.js';

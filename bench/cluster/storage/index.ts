@@ -2,7 +2,7 @@
 import type { RedisPeer } from '../../../test/support/installed.js';
 import { soon, waitFor } from '../../../test/support/wait.js';
 import { STORAGE_KINDS, STORAGE_RUNS, type StorageKind, TAKEOVERS } from '../../figures/rows.js';
-import { runWorkloads } from '../../scripts/throughput.js';
+import { COLUMNS, OURS } from '../../support/contestants.js';
 import { countText } from '../../support/format.js';
 import { type LoadRun, lengthArgs, lengthText, lowerHelperThreads, runLoad } from '../../support/load.js';
 import { Metrics } from '../../support/metrics.js';
@@ -14,7 +14,7 @@ import { RespClient } from '../../support/resp-client.js';
 import { rotated } from '../../support/rounds.js';
 import { printProgress } from '../../support/run.js';
 import { MAIN, type RunningServer } from '../../support/servers.js';
-import { COLUMNS, OURS } from '../../types/context.js';
+import { runWorkloads } from '../../support/throughput.js';
 import { COMMAND_LINE, type Options } from '../options.js';
 import { LIMIT_MS } from '../partitioned/fleet.js';
 import { buildsOf } from '../run.js';

@@ -1,7 +1,7 @@
 /** Closed-loop load: each connection always has one pipeline in flight. */
 
+import { type Connection, openConnections } from '../../support/connection.js';
 import { bulkReplyBytes, Pipeline, Random, valueText } from '../../support/requests.js';
-import { type Connection, openConnections } from './connection.js';
 import type { ClosedLoop, Outcome } from './messages.js';
 import { RunMeter } from './meter.js';
 import { deferred, noop, type Run } from './run.js';

@@ -1,7 +1,7 @@
 /** Writes every key once. */
 
+import { type Connection, openConnections } from '../../support/connection.js';
 import { Pipeline, valueText } from '../../support/requests.js';
-import { type Connection, openConnections } from './connection.js';
 import type { Fill, Outcome } from './messages.js';
 import { RunMeter } from './meter.js';
 import { deferred, noop, type Run } from './run.js';

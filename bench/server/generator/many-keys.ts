@@ -1,6 +1,7 @@
 /** Runs one multi-key command in a loop, and checks each reply's type and length. */
+
+import { Connection, type ConnectionOptions } from '../../support/connection.js';
 import { bulkReplyBytes, encodeRequest, keyOf, valueText } from '../../support/requests.js';
-import { Connection, type ConnectionOptions } from './connection.js';
 import type { ManyKeys, Outcome } from './messages.js';
 import { RunMeter } from './meter.js';
 import { deferred, type Run } from './run.js';

@@ -4,8 +4,8 @@
  * is not charged to the server; it is reported as stalls.
  */
 
+import { type Connection, openConnections } from '../../support/connection.js';
 import { bulkReplyBytes, Pipeline, Random } from '../../support/requests.js';
-import { type Connection, openConnections } from './connection.js';
 import type { Outcome, PacedGets } from './messages.js';
 import { RunMeter } from './meter.js';
 import { deferred, type Run } from './run.js';

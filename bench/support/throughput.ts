@@ -1,15 +1,15 @@
 /** Runs workloads in a closed loop, and compares every reply. */
 import { REDIS_PEERS } from '../../test/support/installed.js';
-import { matchesFilter } from '../support/options.js';
-import { encodeRequest, Random } from '../support/requests.js';
-import { withClient } from '../support/resp-client.js';
-import { addMeasurement, rotated } from '../support/rounds.js';
-import { printProgress } from '../support/run.js';
-import { type RunningServer, withServers } from '../support/servers.js';
-import { runAlternately } from '../types/alternate.js';
-import { FLOOR } from '../types/context.js';
-import { type Batch, batchesOf, drive, openClient } from '../types/drive.js';
-import type { Context, Sizes } from './options.js';
+import type { Context, Sizes } from '../scripts/options.js';
+import { runAlternately } from './alternate.js';
+import { FLOOR } from './contestants.js';
+import { type Batch, batchesOf, drive, openClient } from './drive.js';
+import { matchesFilter } from './options.js';
+import { encodeRequest, Random } from './requests.js';
+import { withClient } from './resp-client.js';
+import { addMeasurement, rotated } from './rounds.js';
+import { printProgress } from './run.js';
+import { type RunningServer, withServers } from './servers.js';
 import { KEYS, VALUE, type Workload } from './workloads.js';
 
 /** Round trips per connection before the next server's turn. A lone client's slice must outlast the server's waking. */

@@ -1,9 +1,9 @@
 /** The floor: a server that answers with canned bytes (floor.mjs). No server in Node can be faster with this client. */
 import { fileURLToPath } from 'node:url';
-import { encodeRequest, Random } from '../support/requests.js';
-import type { ServerCommand } from '../support/servers.js';
-import { FLOOR } from './context.js';
+import { FLOOR } from './contestants.js';
 import type { Batch } from './drive.js';
+import { encodeRequest, Random } from './requests.js';
+import type { ServerCommand } from './servers.js';
 
 interface Canned {
   readonly request: (random: Random, serial: number) => string[];

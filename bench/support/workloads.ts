@@ -1,7 +1,7 @@
 /** The requests and scripts whose throughput is measured, each with its exact reply. */
 import { createHash } from 'node:crypto';
-import { valueText } from '../support/requests.js';
-import type { Expected } from '../types/drive.js';
+import type { Expected } from './drive.js';
+import { valueText } from './requests.js';
 
 export const KEYS = 10_000;
 export const VALUE = valueText(64);
@@ -17,7 +17,7 @@ export interface Workload {
   readonly depth: number;
   /** Its share of `--requests`. */
   readonly share: number;
-  /** The floor (types/floor.ts) runs it too, if that is among the servers. */
+  /** The floor (floor.ts) runs it too, if that is among the servers. */
   readonly hasFloor?: boolean;
   /** Each round draws other keys. */
   readonly isFresh?: boolean;

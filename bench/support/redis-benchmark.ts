@@ -1,7 +1,8 @@
 /** Runs redis-benchmark, parses its report, and measures its CPU time and the server's. */
-import { outputOf } from '../support/children.js';
-import { cpuSeconds, endedChildrenCpuSeconds } from '../support/process-stats.js';
-import type { Latency } from './generator/messages.js';
+
+import type { Latency } from '../server/generator/messages.js';
+import { outputOf } from './children.js';
+import { cpuSeconds, endedChildrenCpuSeconds } from './process-stats.js';
 
 const PROGRAM = 'redis-benchmark';
 const LIMIT_MS = 60_000;

@@ -1,11 +1,12 @@
 /** The load client. It sends encoded batches in a closed loop, and compares the replies without parsing them. */
-import { type Connection, type ConnectionOptions, openConnections } from '../server/generator/connection.js';
+
 import type { Outcome } from '../server/generator/messages.js';
 import { RunMeter } from '../server/generator/meter.js';
 import { deferred } from '../server/generator/run.js';
-import { encodeRequest } from '../support/requests.js';
-import type { RunningServer } from '../support/servers.js';
+import { type Connection, type ConnectionOptions, openConnections } from './connection.js';
 import { MatchingConnection } from './matching-connection.js';
+import { encodeRequest } from './requests.js';
+import type { RunningServer } from './servers.js';
 
 /** Replies that are too short show only as silence. */
 const SILENCE_LIMIT_MS = 60_000;

@@ -2,9 +2,10 @@
  * Runs one load on several servers in short alternating slices. The machine's speed drifts by more than the servers
  * differ, and slices expose all of them to the same drift.
  */
-import { totalCpuSeconds } from '../support/process-stats.js';
-import type { RunningServer } from '../support/servers.js';
+
 import { type Batch, type Expected, type LoadClient, openClient } from './drive.js';
+import { totalCpuSeconds } from './process-stats.js';
+import type { RunningServer } from './servers.js';
 
 interface Load {
   readonly batches: readonly Batch[];
