@@ -7,6 +7,14 @@ const NAMES = readdirSync(new URL('.', import.meta.url))
   .filter((name) => existsSync(new URL(`${name}/main.ts`, import.meta.url)))
   .sort();
 
+/** Further names, each with the benchmark and the arguments that it stands for. */
+const ALIASES = new Map([
+  ['peers', 'requests --rows plain,memory'],
+  ['scripts', 'requests --rows EVALSHA,MULTI,scripts,start'],
+  ['server', 'requests --rows plain,memory,start'],
+  ['steps', 'stalls --only steps'],
+]);
+
 /** The name, and the first sentence of the benchmark's own help. */
 async function entryOf(name: string): Promise<string> {
   const { about }: Purpose = (await import(`./${name}/options.js`)).COMMAND_LINE;
@@ -15,7 +23,12 @@ async function entryOf(name: string): Promise<string> {
 }
 
 // The benchmark reads the remaining arguments itself.
-const [name = '--help'] = process.argv.splice(2, 1);
+const [given = '--help'] = process.argv.splice(2, 1);
+const alias = ALIASES.get(given);
+const [name = given, ...preset] = alias?.split(' ') ?? [];
+if (alias !== undefined) console.error(`bench: '${given}' runs '${alias}'`);
+// The last occurrence of an option wins, so the caller can select other rows.
+process.argv.splice(2, 0, ...preset);
 if (NAMES.includes(name)) {
   await import(`./${name}/main.js`);
 } else if (name === '--help' || name === '-h') {

@@ -1,5 +1,3 @@
-/** A three-node etcd cluster on loopback with default settings: a quorum syncs every put. */
-import { execFile } from 'node:child_process';
 import { connect } from 'node:http2';
 import { freePort } from '../support/ports.js';
 import { etcdCommand, type RunningServer, startServer } from '../support/servers.js';
@@ -7,7 +5,6 @@ import { unaryCall } from './grpc.js';
 import { message } from './protobuf.js';
 
 const NAMES = ['etcd-a', 'etcd-b', 'etcd-c'];
-const CHECK_LIMIT_MS = 180_000;
 
 export class EtcdCluster {
   readonly nodes: readonly RunningServer[];
@@ -24,18 +21,6 @@ export class EtcdCluster {
     const nodes = await Promise.all(NAMES.map((name) => startServer(etcdCommand(name, Object.fromEntries(peers)))));
     const leads = await Promise.all(nodes.map(isLeader));
     return new EtcdCluster(nodes, nodes[leads.indexOf(true)] ?? (nodes[0] as RunningServer));
-  }
-
-  /** Returns the writes per second reported by `etcdctl check perf`. */
-  async checkPerf(): Promise<number | undefined> {
-    const args = ['check', 'perf', '--load=xl', `--endpoints=127.0.0.1:${this.leader.port}`];
-    const env = { ...process.env, ETCDCTL_API: '3' };
-    // Ignore the exit code: it is 1 when etcdctl considers the cluster too slow.
-    const text = await new Promise<string>((resolve) => {
-      execFile('etcdctl', args, { env, timeout: CHECK_LIMIT_MS }, (_, stdout, stderr) => resolve(stdout + stderr));
-    });
-    const rate = /hroughput\D*?(\d+) writes\/s/.exec(text)?.[1];
-    return rate === undefined ? undefined : Number(rate);
   }
 
   async stop(): Promise<void> {

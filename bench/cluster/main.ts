@@ -11,16 +11,12 @@ import { measureFailOvers } from './fail-over.js';
 import { COMMAND_LINE } from './options.js';
 import { measurePartitioned } from './partitioned/index.js';
 import { measureReplicated } from './replicated/index.js';
-import { measureRoles } from './roles.js';
 import { buildsOf } from './run.js';
 import { measureClusters, measureSingle } from './sections.js';
 import { measureStorage } from './storage/index.js';
 
 const ETCD_NOTE =
-  'etcd is driven over gRPC by a Node.js client, which uses more CPU than a Go client would; --check-perf also measures with etcdctl. etcd has no pipelining, so each request is one put.';
-
-const ROLES_NOTE =
-  'The rows leader and follower have the workloads of bench:scripts --log, and the CPU time of all three nodes. c1 is one connection; p1 and p16 are 50 with that pipeline depth.';
+  'etcd is driven over gRPC by a Node.js client, which uses more CPU than a Go client would. etcd has no pipelining, so each request is one put.';
 
 const failOverNote = (gaps: readonly number[]): string =>
   `The leader was killed ${countText(gaps.length, 'time')}; the longest time without writes was ${Math.max(...gaps).toFixed(0)} ms.`;
@@ -40,7 +36,6 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     printProgress('\n');
   };
   await attempt('clusters', () => measureClusters(options, hasEtcd, metrics));
-  await attempt('roles', () => measureRoles(options, metrics));
   await attempt('single', () => measureSingle(options, peers.redisPeers, metrics));
   await attempt('fail-over', async () => {
     const text = { id: 'fail-over', group: 'Failover after the leader is killed', unit: 'ms' } as const;
@@ -63,11 +58,11 @@ await runBenchmark(COMMAND_LINE, async (options) => {
         { name: 'alone', title: 'not replicated', role: 'peer' },
         { name: 'baseline', title: 'baseline, three nodes', role: 'peer' },
         { name: 'nodes', title: 'three nodes', role: 'ours' },
+        { name: 'follower', title: 'at a follower', role: 'aside' },
         { name: 'single', title: 'one node', role: 'ours' },
       ],
       notes: [
         ...(hasEtcd ? [ETCD_NOTE] : []),
-        ...(options.sections.includes('roles') ? [ROLES_NOTE] : []),
         ...(failOver.length === 0 ? [] : [failOverNote(failOver.map((ms) => ms ?? 0))]),
       ],
     },

@@ -1,46 +1,31 @@
 /** The command line of bench:cluster. */
 import { FAR_READS, IDLE_ROWS, REPLICATED_ROWS, STORAGE_KINDS, TAKEOVERS } from '../figures/rows.js';
 import { commandLine, type OptionsOf } from '../support/options.js';
-import { LOGGED_REQUESTS } from '../support/workloads.js';
-
-export const ROLES = ['leader', 'follower'] as const;
-export const ROLE_REQUESTS = LOGGED_REQUESTS.filter(({ name }) => !name.startsWith('MULTI'));
-const ROWS = [...ROLE_REQUESTS.map(({ name }) => name), 'BullMQ'];
 
 export const COMMAND_LINE = commandLine(
   {
     name: 'bench:cluster',
     about:
-      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with Redis and Valkey, and leader reads with an unreplicated server. Also measures SET, EVALSHA and BullMQ at the leader and at a follower, and the write outage after the leader is killed. With --partitioned it measures a cluster of several groups instead, with --replicated three nodes against a Redis primary with two replicas, and with --storage caches in memory and on disk.',
+      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with Redis and Valkey, and leader reads with an unreplicated server. Also measures writes at a follower, and the write outage after the leader is killed. With --partitioned it measures a cluster of several groups instead, with --replicated three nodes against a Redis primary with two replicas, and with --storage caches in memory and on disk.',
     example: '--rounds 3 --seconds 2 --fail-overs 10',
   },
   {
-    sections: { kind: 'names', help: 'what to measure', of: ['clusters', 'roles', 'single', 'fail-over'] },
-    rows: {
-      kind: 'parts',
-      help: 'of roles: only the rows whose names contain these',
-      of: ROLES.flatMap((role) => ROWS.map((row) => `${role}-${row}`)),
-    },
+    sections: { kind: 'names', help: 'what to measure', of: ['clusters', 'single', 'fail-over'] },
     requests: {
       kind: 'whole',
-      help: 'of roles, --replicated and --storage: requests per run; fewer of the slow ones',
+      help: 'of --replicated and --storage: requests per run; fewer of the slow ones',
       default: 60_000,
       smoke: 200,
     },
-    jobs: { kind: 'whole', help: 'of roles: BullMQ jobs per run', default: 20_000, smoke: 20 },
     baseline: {
       kind: 'text',
       value: '<folder>',
-      help: 'of roles, fail-over, --replicated and --storage: another build to compare with',
+      help: 'of fail-over, --replicated and --storage: another build to compare with',
     },
     rounds: { kind: 'whole', help: 'rounds over all servers', default: 5, smoke: 1 },
     seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 3, smoke: 0.5 },
     warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', default: 1, smoke: 0.05 },
     failOvers: { kind: 'whole', help: 'number of times to kill the leader', default: 30, smoke: 1 },
-    checkPerf: {
-      kind: 'flag',
-      help: 'also run etcdctl check perf, 60 s (1000 clients, at most 15,000 writes per second)',
-    },
     partitioned: { kind: 'flag', help: 'measure capacity, forwarding, moves and growth of a partitioned cluster' },
     only: {
       kind: 'names',

@@ -1,8 +1,9 @@
 /** The result type of one measurement, the RESP workload, and the clusters that it runs on. */
 import { resolve } from 'node:path';
 import { Cluster } from '../../test/support/cluster/cluster.js';
+import type { ClusterNode } from '../../test/support/cluster/node.js';
 import { lengthArgs, runLoad } from '../support/load.js';
-import { MAIN } from '../support/servers.js';
+import { MAIN, type RunningServer } from '../support/servers.js';
 import type { Options } from './options.js';
 
 export interface Run {
@@ -45,4 +46,23 @@ export async function startCluster(
   const cluster = await Cluster.make(3, { shards: 1, 'log-segment-size': '64mb', ...options }, hasProxies);
   for (const node of cluster.nodes) node.main = main;
   return cluster.begin();
+}
+
+export async function serverOf(name: string, cluster: Cluster, role: 'leader' | 'follower'): Promise<RunningServer> {
+  const leader = await cluster.leader();
+  const node = role === 'leader' ? leader : (cluster.others(leader.id)[0] as ClusterNode);
+  return serverAt(name, cluster, node);
+}
+
+/** A node whose CPU time is that of its whole cluster. */
+export function serverAt(name: string, cluster: Pick<Cluster, 'nodes' | 'end'>, node: ClusterNode): RunningServer {
+  return {
+    name,
+    port: node.ports.client,
+    pid: node.process.pid,
+    pids: cluster.nodes.map(({ process }) => process.pid),
+    readyMs: 0,
+    output: () => node.output,
+    stop: () => cluster.end(),
+  };
 }

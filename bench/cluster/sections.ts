@@ -9,7 +9,7 @@ import { type RunningServer, redisCommand, ringshardCommand, startServer, withSe
 import { EtcdCluster } from './etcd-cluster.js';
 import { putToEtcd } from './etcd-load.js';
 import type { Options } from './options.js';
-import { loadRedis, type Run, startCluster } from './run.js';
+import { loadRedis, type Run, serverOf, startCluster } from './run.js';
 
 const PIPELINES = [16, 1] as const;
 /** Concurrency levels tried on etcd. Its own benchmark uses 1000 clients on 100 connections. */
@@ -53,14 +53,14 @@ export async function measureClusters(options: Options, hasEtcd: boolean, metric
     alone = await startServer(ringshardCommand('unreplicated', [...SHARDS, '--http-port', '0']));
     const leader = await cluster.leader();
     const own = { port: leader.ports.client, pid: leader.process.pid };
+    const follower = await serverOf('follower', cluster, 'follower');
     const other = { port: alone.port, pid: alone.pid };
     for (let round = 0; round < options.rounds; round++) {
-      for (const one of [...writes(options, own, etcd), ...reads(options, own, other)]) {
+      for (const one of [...writes(options, own, follower, etcd), ...reads(options, own, other)]) {
         await measure(metrics, round, one);
       }
       printProgress('.');
     }
-    if (etcd !== undefined && options.checkPerf) await checkPerf(options, own, etcd, metrics);
   } finally {
     await Promise.all([cluster.end(), etcd?.stop(), alone?.stop()]);
   }
@@ -70,7 +70,7 @@ type Target = Pick<RunningServer, 'port' | 'pid'>;
 
 const WRITES = 'Writes synced by a quorum of three nodes';
 
-function writes(options: Options, own: Target, etcd: EtcdCluster | undefined): Case[] {
+function writes(options: Options, own: Target, follower: Target, etcd: EtcdCluster | undefined): Case[] {
   return PIPELINES.map((pipeline) => {
     const loads = options.smoke ? [SMOKE_LOAD] : pipeline === 1 ? [ETCD_FIFTY] : ETCD_LOADS;
     return {
@@ -80,6 +80,7 @@ function writes(options: Options, own: Target, etcd: EtcdCluster | undefined): C
       p99: pipeline === 1,
       runs: {
         nodes: () => loadRedis({ ...own, command: 'SET', pipeline }, options),
+        follower: () => loadRedis({ ...follower, command: 'SET', pipeline }, options),
         ...(etcd !== undefined && { etcd: () => bestOfEtcd(options, etcd, loads) }),
       },
     };
@@ -96,13 +97,6 @@ function reads(options: Options, own: Target, alone: Target): Case[] {
       alone: () => loadRedis({ ...alone, command: 'GET', pipeline }, options),
     },
   }));
-}
-
-async function checkPerf(options: Options, own: Target, etcd: EtcdCluster, metrics: Metrics): Promise<void> {
-  const text = { id: 'check-perf', group: WRITES, label: 'SET, pipeline 16 (etcd: etcdctl check perf)' } as const;
-  const ours = await loadRedis({ ...own, command: 'SET', pipeline: 16 }, options);
-  metrics.add({ ...text, unit: 'per second' }, 'nodes', 0, ours.perSecond);
-  metrics.add({ ...text, unit: 'per second' }, 'etcd', 0, await etcd.checkPerf());
 }
 
 async function bestOfEtcd(

@@ -6,16 +6,19 @@
  *   ring      the engine in a shard's thread, behind its rings
  *   sockets   the server, dispatch auto and ring, with clients over the loopback interface
  */
+import { storeKeys } from '../support/drive.js';
 import { EnginePair } from '../support/engine-pair.js';
 import { countText, formatNumber } from '../support/format.js';
+import { isBounded, lengthArgs, runLoad } from '../support/load.js';
 import { publish } from '../support/report.js';
+import { valueText } from '../support/requests.js';
 import { printProgress, runBenchmark } from '../support/run.js';
+import { type RunningServer, ringshardCommand, withServers } from '../support/servers.js';
 import { spreadOf } from '../support/statistics.js';
 import type { Row } from '../support/table.js';
 import { measureEngine } from './engine-rung.js';
 import { COMMAND_LINE, type Options } from './options.js';
 import { CONNECTIONS, RingRung } from './ring-rung.js';
-import { SocketRung } from './socket-rung.js';
 import { type Command, KEY_PREFIX, VALUE_BYTES } from './workload.js';
 
 const RUNGS = ['engine', 'ring', 'sockets, ring', 'sockets, auto'] as const;
@@ -32,8 +35,12 @@ interface Step {
   readonly bounded: Set<string>;
 }
 
-async function measure({ rounds, seconds, keys }: Options): Promise<Step[]> {
-  const steps: Step[] = DEPTHS.flatMap((depth) =>
+async function measure(
+  { rounds, seconds, smoke }: Options,
+  keys: number,
+  servers: readonly RunningServer[],
+): Promise<Step[]> {
+  const steps: Step[] = (smoke ? [16] : DEPTHS).flatMap((depth) =>
     (['GET', 'SET'] as const).map((command) => ({ command, depth, samples: {}, bounded: new Set<string>() })),
   );
   const alone = new EnginePair();
@@ -41,8 +48,16 @@ async function measure({ rounds, seconds, keys }: Options): Promise<Step[]> {
   const shared = new EnginePair(CONNECTIONS);
   shared.fill({ prefix: KEY_PREFIX, count: keys }, VALUE_BYTES);
   const ring = await RingRung.start(shared);
-  const auto = await SocketRung.start('auto', keys);
-  const rings = await SocketRung.start('ring', keys);
+  for (const server of servers) await storeKeys(server, { prefix: KEY_PREFIX, count: keys }, valueText(VALUE_BYTES));
+  const load = [
+    '-r',
+    `${keys}`,
+    '-d',
+    `${VALUE_BYTES}`,
+    '-c',
+    `${CONNECTIONS}`,
+    ...lengthArgs({ smoke, seconds, warmup: 0.5 }),
+  ];
   for (let round = 0; round < rounds; round++) {
     for (const step of steps) {
       const { command, depth, bounded } = step;
@@ -52,16 +67,20 @@ async function measure({ rounds, seconds, keys }: Options): Promise<Step[]> {
       };
       add('engine', measureEngine(alone, command, depth, keys, seconds));
       add('ring', ring.measure(command, depth, keys, seconds));
-      for (const [name, rung] of [['sockets, ring', rings] as const, ['sockets, auto', auto] as const]) {
-        const outcome = await rung.measure(command, depth, keys, seconds);
-        add(name, outcome.perSecond);
-        if (outcome.bounded) bounded.add(name);
+      for (const { name, port, pid } of servers) {
+        const { result } = await runLoad(
+          [`redis://127.0.0.1:${port}`, '-t', command.toLowerCase(), '-P', `${depth}`, ...load],
+          pid,
+        );
+        if (result.totals.misses > 0) throw new Error(`${result.totals.misses} stored keys were not found`);
+        add(name, result.totals.throughput);
+        if (isBounded(result)) bounded.add(name);
       }
     }
     printProgress('.');
   }
   printProgress('\n');
-  await Promise.all([ring.stop(), auto.stop(), rings.stop()]);
+  await ring.stop();
   return steps;
 }
 
@@ -77,7 +96,10 @@ function rowOf({ command, depth, samples, bounded }: Step): Row {
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, seconds, keys } = options;
-  const steps = await measure(options);
+  const commands = ['ring', 'auto'].map((dispatch) =>
+    ringshardCommand(`sockets, ${dispatch}`, ['--shards', '1', '--dispatch', dispatch, '--maxmemory', '3gb']),
+  );
+  const steps = await withServers(commands, (servers) => measure(options, keys, servers));
   const names = ['', 'engine', 'ring: % of engine', 'sockets, ring: % of ring', 'sockets, auto: % of engine'];
   publish(
     COMMAND_LINE,

@@ -1,15 +1,18 @@
 /** `npm run bench -- profile`: where the server's threads spend their time. See `--help`. */
+
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { onEnd } from '../support/children.js';
+import { storeKeys } from '../support/drive.js';
 import { countText, formatNumber } from '../support/format.js';
+import { type LoadRun, lengthArgs, runLoad } from '../support/load.js';
 import { publish } from '../support/report.js';
+import { valueText } from '../support/requests.js';
 import { runBenchmark } from '../support/run.js';
-import { ringshardCommand, startServer } from '../support/servers.js';
+import { type RunningServer, ringshardCommand, startServer } from '../support/servers.js';
 import type { HeadedTable } from '../support/table.js';
 import { readProfiles, type ThreadProfile } from './cpu-profile.js';
-import { drive } from './drive.js';
 import { COMMAND_LINE, type Options } from './options.js';
 
 /** Returns the directory for profiles: `--out`, or a temporary one that is removed on exit. */
@@ -34,6 +37,21 @@ function tableOf({ thread, busyMs, idleMs, functions }: ThreadProfile, top: numb
   };
 }
 
+/** Fills the server and runs the workload. Returns the requests per second. */
+async function drive(server: RunningServer, options: Options): Promise<number> {
+  const { workload, keys, value, connections, pipeline } = options;
+  await storeKeys(server, { prefix: 'key:', count: keys }, valueText(value));
+  const common = [`redis://127.0.0.1:${server.port}`, '--timeout', '60s', ...lengthArgs({ ...options, warmup: 0 })];
+  const load = (...args: string[]): Promise<LoadRun> => runLoad([...common, ...args], server.pid);
+  const isKeys = workload === 'keys';
+  const pace = isKeys ? ['--rate', `${500 * connections}`, '--pacing', 'sleep'] : ['-P', `${pipeline}`];
+  const [{ result }] = await Promise.all([
+    load('-t', isKeys ? 'get' : workload, '-r', `${keys}`, '-d', `${value}`, '-c', `${connections}`, ...pace),
+    isKeys && load('--command', 'KEYS *', '-c', '1'),
+  ]);
+  return result.totals.throughput;
+}
+
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { shards, dispatch, interval, workload, pipeline, connections, keys, value, top } = options;
   const directory = directoryFor(options);
@@ -45,10 +63,9 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     ),
   );
   // Node writes the profiles only on a clean exit.
-  const outcome = await drive(server, options).finally(() => server.stop());
+  const perSecond = await drive(server, options).finally(() => server.stop());
   const threads = readProfiles(directory);
   if (threads.length === 0) throw new Error(`no profile was written\n${server.output()}`);
-  const perSecond = outcome.requests / outcome.seconds;
   publish(
     COMMAND_LINE,
     {

@@ -18,7 +18,7 @@ export const COMMAND_LINE = commandLine(
     connections: { kind: 'whole', help: 'connections', default: 50 },
     value: { kind: 'whole', value: '<bytes>', help: 'value size', default: 64 },
     keys: { kind: 'whole', help: 'number of 16-byte keys', default: 1_000_000, smoke: 2000 },
-    seconds: { kind: 'number', value: '<seconds>', help: 'duration of the load', default: 5, smoke: 0.2 },
+    seconds: { kind: 'number', value: '<seconds>', help: 'duration of the load', default: 5 },
     shards: { kind: 'whole', help: 'shards', default: 1 },
     dispatch: {
       kind: 'choice',

@@ -1,9 +1,9 @@
-/** Measures the rows of figures/rows.ts on Redis, Valkey and ringshard, and on another build of it if one is given. */
+/** Measures the rows on Redis, Valkey and ringshard, and on another build of it if one is given. */
+
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RedisPeer } from '../../test/support/installed.js';
-import { serverOf } from '../cluster/roles.js';
-import { startCluster } from '../cluster/run.js';
+import { serverOf, startCluster } from '../cluster/run.js';
 import {
   CLUSTER_ROWS,
   FULL_DATA,
@@ -22,10 +22,11 @@ import { BASELINE, buildCommands, infoNumber, OURS } from '../support/contestant
 import { batchesOf, drive } from '../support/drive.js';
 import { floorCommand } from '../support/floor.js';
 import { countText } from '../support/format.js';
-import type { Metrics } from '../support/metrics.js';
 import { matchesFilter } from '../support/options.js';
 import { residentBytes } from '../support/process-stats.js';
 import { keyOf } from '../support/requests.js';
+import { withClient } from '../support/resp-client.js';
+import { rotated } from '../support/rounds.js';
 import { printProgress } from '../support/run.js';
 import {
   MAIN,
@@ -38,7 +39,8 @@ import {
 } from '../support/servers.js';
 import { type Data, runPrepared, runWorkloads } from '../support/throughput.js';
 import { VALUE, type Workload } from '../support/workloads.js';
-import type { Options } from './options.js';
+import { LUA_WORKLOADS } from './lua.js';
+import type { Run } from './options.js';
 
 /** The servers are filled with this many keys at a time, which bounds the memory of the encoded requests. */
 const FILL_KEYS = 250_000;
@@ -47,14 +49,9 @@ const OVERFILL = 1.3;
 /** Time for allocators and garbage collectors to settle. */
 const SETTLE_MS = 1500;
 
-interface Run {
-  readonly options: Options;
-  readonly metrics: Metrics;
-}
-
 export async function measureAll(run: Run, peers: readonly RedisPeer[]): Promise<void> {
   const baseline = run.options.baseline && resolve(run.options.baseline, 'dist/main.js');
-  const commands = [...peers.map((peer) => redisCommand(peer)), ...buildCommands({ baseline }, 1)];
+  const commands = [...peers.map((peer) => redisCommand(peer)), ...buildCommands({ baseline }, run.options.shards)];
 
   const plain = PLAIN_RUNS.map(({ rows, data }) => ({ workloads: chosen(run, 'plain', rows), data })).filter(
     ({ workloads }) => workloads.length > 0,
@@ -73,7 +70,41 @@ export async function measureAll(run: Run, peers: readonly RedisPeer[]): Promise
   // Starting the nodes would double the cost of a smoke run, and that of bench:cluster drives them in the same way.
   if (!run.options.smoke) await measureCluster(run, peers, { [OURS]: MAIN, ...(baseline && { [BASELINE]: baseline }) });
   if (matchesFilter(run.options.rows, 'memory')) await measureMemory(run, commands);
+  await measureScripts(run, commands);
+  if (matchesFilter(run.options.rows, 'start')) await measureStart(run, commands);
   printProgress('\n');
+}
+
+async function measureScripts(run: Run, commands: readonly ServerCommand[]): Promise<void> {
+  const workloads = LUA_WORKLOADS.filter(({ name }) => matchesFilter(run.options.rows, name));
+  if (workloads.length > 0) await withServers(commands, (servers) => runWorkloads(run, servers, workloads));
+  const queues = { 'scripts/BullMQ': commands, 'scripts/everysec-BullMQ': commands.map(withLog) };
+  for (const [name, some] of Object.entries(queues)) {
+    if (!matchesFilter(run.options.rows, name)) continue;
+    // BullMQ is slow to load, and only these rows need it.
+    const { runBullmq } = await import('./bullmq.js');
+    await withServers(some, (servers) => runBullmq(run, servers, name));
+  }
+}
+
+async function measureStart({ options, metrics }: Run, commands: readonly ServerCommand[]): Promise<void> {
+  for (let round = 0; round < options.rounds; round++) {
+    for (const command of rotated(commands, round)) {
+      const add = (id: string, label: string, ms: number): void =>
+        metrics.add({ id: `start/${id}`, group: 'A new process', label, unit: 'ms' }, command.name, round, ms);
+      await withServer(command, ({ port, readyMs }) =>
+        withClient(port, async (client) => {
+          add('ready', 'until it is ready', readyMs);
+          // A server is ready before its threads have started, and they would compete for the cores.
+          await sleep(options.smoke ? 0 : SETTLE_MS);
+          await client.integer('INCR', 'n');
+          const began = performance.now();
+          await client.integer('EVAL', "return redis.call('INCR', KEYS[1])", 1, 'n');
+          add('eval', 'the first EVAL', performance.now() - began);
+        }),
+      );
+    }
+  }
 }
 
 function chosen({ options }: Run, mode: Mode, rows: readonly Row[]): Workload[] {

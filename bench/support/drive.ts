@@ -1,11 +1,8 @@
 /** The load client. It sends encoded batches in a closed loop, and compares the replies without parsing them. */
 
-import type { Outcome } from '../server/generator/messages.js';
-import { RunMeter } from '../server/generator/meter.js';
-import { deferred } from '../server/generator/run.js';
 import { type Connection, type ConnectionOptions, openConnections } from './connection.js';
 import { MatchingConnection } from './matching-connection.js';
-import { encodeRequest } from './requests.js';
+import { encodeRequest, type Keys, keyOf } from './requests.js';
 import type { RunningServer } from './servers.js';
 
 /** Replies that are too short show only as silence. */
@@ -83,6 +80,15 @@ async function openLoops(
   return pool.map((one) => ({ start: () => send(one), close: () => one.close() }));
 }
 
+/** A promise with the functions that settle it. */
+function deferred<T>(): { promise: Promise<T>; resolve(value: T): void; reject(error: Error): void } {
+  let settle: { resolve(value: T): void; reject(error: Error): void } | undefined;
+  const promise = new Promise<T>((resolve, reject) => {
+    settle = { resolve, reject };
+  });
+  return { promise, ...(settle as unknown as { resolve(value: T): void; reject(error: Error): void }) };
+}
+
 /** Connections that stay open between runs. */
 export interface LoadClient {
   /** Sends every batch once, with one in flight per connection. Resolves to the requests; rejects on a wrong reply. */
@@ -130,23 +136,23 @@ export async function openClient(port: number, reply: Expected, connections: num
 
 /** One run on connections of its own. */
 export async function drive(
-  { port, pid }: RunningServer,
+  { port }: RunningServer,
   batches: Iterable<Batch>,
   reply: Expected,
   connections: number,
-): Promise<Outcome> {
+): Promise<void> {
   const client = await openClient(port, reply, connections);
-  try {
-    const meter = new RunMeter(pid);
-    meter.count(await client.run(batches));
-    return meter.end();
-  } finally {
-    client.close();
-  }
+  await client.run(batches).finally(client.close);
+}
+
+/** Stores every key once. `words` follow the key in each SET. */
+export function storeKeys(server: RunningServer, keys: Keys, ...words: string[]): Promise<void> {
+  const sets = batchesOf(keys.count, 500, (i) => ['SET', keyOf(keys, i), ...words]);
+  return drive(server, sets, '+OK\r\n', 4);
 }
 
 /** Sends one command, whose words are separated by spaces. */
-export function call(server: RunningServer, line: string, reply: Expected): Promise<Outcome> {
+export function call(server: RunningServer, line: string, reply: Expected): Promise<void> {
   return drive(
     server,
     batchesOf(1, 1, () => line.split(' '), reply),

@@ -14,6 +14,8 @@ export type { LoadResult } from '../../dist/cli/load/result/result.js';
 const NEAR = 0.05;
 /** Fixed, so that runs are repeatable. */
 const SEED = 1;
+/** Utilization above which the generator counts as the bottleneck. */
+const BUSY = 0.95;
 
 /** Smoke runs use a request count instead of a duration, so that even a busy machine yields samples. */
 const SMOKE_REQUESTS = 500;
@@ -92,4 +94,9 @@ export async function runLoad(
   const serverCpuUs =
     before === undefined || after === undefined || requests === 0 ? undefined : ((after - before) * 1e6) / requests;
   return { result, serverCpuUs };
+}
+
+/** Whether the generator was the bottleneck, so that the server may be faster. */
+export function isBounded({ generator }: LoadResult): boolean {
+  return !generator.valid || generator.utilization > BUSY;
 }

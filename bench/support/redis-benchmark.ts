@@ -1,6 +1,5 @@
 /** Runs redis-benchmark, parses its report, and measures its CPU time and the server's. */
 
-import type { Latency } from '../server/generator/messages.js';
 import { outputOf } from './children.js';
 import { cpuSeconds, endedChildrenCpuSeconds } from './process-stats.js';
 
@@ -24,7 +23,6 @@ export interface RedisBenchmarkRun {
 interface RedisBenchmarkReport {
   readonly requests: number;
   readonly requestsPerSecond: number;
-  readonly latency: Latency;
 }
 
 export interface RedisBenchmarkOutcome extends RedisBenchmarkReport {
@@ -61,24 +59,15 @@ function since(before: number | undefined, after: number | undefined): number | 
   return before === undefined || after === undefined ? undefined : after - before;
 }
 
-/** Parses the text report. Each percentile comes from the first distribution line at or above it. */
+/** Parses the text report. */
 export function parseReport(text: string): RedisBenchmarkReport {
   const number = (pattern: RegExp, what: string) => {
     const found = Number(pattern.exec(text)?.[1]);
     if (!Number.isFinite(found)) throw new Error(`redis-benchmark's report has no ${what}: ${text.slice(-300)}`);
     return found;
   };
-  const [, part = ''] = /Latency by percentile distribution:\n([\s\S]*?)\n\n/.exec(text) ?? [];
-  const lines = Array.from(part.matchAll(/^([\d.]+)% <= ([\d.]+) milliseconds/gm), ([, percentile, ms]) => ({
-    percentile: Number(percentile),
-    us: Number(ms) * 1000,
-  }));
-  if (lines.length === 0) throw new Error(`redis-benchmark's report has no distribution: ${text.slice(-300)}`);
-  const at = (percentile: number) =>
-    (lines.find((line) => line.percentile >= percentile) ?? lines.at(-1))?.us as number;
   return {
     requests: number(/(\d+) requests completed in/, 'number of requests'),
     requestsPerSecond: number(/throughput summary: ([\d.]+) requests per second/, 'throughput'),
-    latency: { p50: at(50), p99: at(99), p999: at(99.9), max: at(100) },
   };
 }

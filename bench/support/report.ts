@@ -47,16 +47,8 @@ export interface JsonReport<Options = CommonOptions> {
   readonly figures: readonly Metric[];
 }
 
-export interface Published {
-  /** Lines before the tables. */
-  readonly head: readonly string[];
-  readonly notes: readonly string[];
-  readonly failures: readonly string[];
-  readonly tables: readonly HeadedTable[];
-}
-
 /** Prints the report of a benchmark, and writes the files that were asked for. */
-export function publish({ name, about }: Purpose, report: Report, options: CommonOptions): Published {
+export function publish({ name, about }: Purpose, report: Report, options: CommonOptions): void {
   const written = jsonReportOf(name, report, options);
   const { startedAt, commit, machine, wallSeconds, notes, failures, figures } = written;
   const head = [
@@ -78,7 +70,6 @@ export function publish({ name, about }: Purpose, report: Report, options: Commo
   }
   if (options.markdown !== undefined) writeFileSync(options.markdown, `${body}\n`);
   if (failures.length > 0) process.exitCode = 1;
-  return { head, notes, failures, tables };
 }
 
 function jsonReportOf(

@@ -66,11 +66,11 @@ export function memcachedCommand(mebibytes: number): ServerCommand {
   return { name: 'memcached', file: 'memcached', args, ready: 'connect' };
 }
 
-/** etcd, which syncs every write. `peers` maps all node names to peer URLs; omit it for a single node. */
-export function etcdCommand(name = 'etcd', peers: Readonly<Record<string, string>> = {}): ServerCommand {
+/** etcd, which syncs every write. `peers` maps all node names to peer URLs. */
+export function etcdCommand(name: string, peers: Readonly<Record<string, string>>): ServerCommand {
   const client = 'http://127.0.0.1:{port}';
-  const peer = peers[name] ?? 'http://127.0.0.1:{port2}';
-  const cluster = Object.entries({ [name]: peer, ...peers }).map((pair) => pair.join('='));
+  const peer = peers[name] as string;
+  const cluster = Object.entries(peers).map((pair) => pair.join('='));
   const options = {
     name,
     'data-dir': '{dir}/data',

@@ -42,9 +42,7 @@ export interface Verdict extends Target {
 
 export function judge(metrics: Metrics, targets: readonly Target[]): Verdict[] {
   return targets.map((target) => {
-    const metric =
-      metrics.get(target.figure.replace('{generator}', 'redis-benchmark')) ??
-      metrics.get(target.figure.replace('{generator}', 'own'));
+    const metric = metrics.get(target.figure);
     const { of, server, peer } = target;
     const measured = of === 'value' ? spreadOf(metric?.samples[server] ?? []) : ratioOf(metric, server, peer);
     return {

@@ -1,26 +1,20 @@
 /** Runs workloads in a closed loop, and compares every reply. */
+
 import { REDIS_PEERS } from '../../test/support/installed.js';
-import type { Context, Sizes } from '../scripts/options.js';
 import { runAlternately } from './alternate.js';
 import { FLOOR } from './contestants.js';
 import { type Batch, batchesOf, drive, openClient } from './drive.js';
-import { matchesFilter } from './options.js';
+import type { Metrics } from './metrics.js';
 import { encodeRequest, Random } from './requests.js';
 import { withClient } from './resp-client.js';
 import { addMeasurement, rotated } from './rounds.js';
 import { printProgress } from './run.js';
-import { type RunningServer, withServers } from './servers.js';
+import type { RunningServer } from './servers.js';
 import { KEYS, VALUE, type Workload } from './workloads.js';
 
 /** Round trips per connection before the next server's turn. A lone client's slice must outlast the server's waking. */
 const SLICE_ROUND_TRIPS = 25;
 const LONE_SLICE_ROUND_TRIPS = 1000;
-
-export async function measureThroughput(context: Context, all: readonly Workload[]): Promise<void> {
-  const workloads = all.filter(({ name }) => matchesFilter(context.options.rows, name));
-  if (workloads.length !== 0)
-    await withServers(context.contestants, (servers) => runWorkloads(context, servers, workloads));
-}
 
 /** The keys that the servers are filled with, and that the workloads draw from. */
 export interface Data {
@@ -30,7 +24,10 @@ export interface Data {
 
 export const SMALL_DATA: Data = { keys: KEYS, value: VALUE };
 
-type Run = Pick<Sizes, 'metrics'> & { readonly options: Omit<Sizes['options'], 'jobs'> };
+interface Run {
+  readonly options: { readonly rounds: number; readonly requests: number };
+  readonly metrics: Metrics;
+}
 
 export async function runWorkloads(
   run: Run,

@@ -1,6 +1,6 @@
 /** Generates strings, hashes and sets, and stores them. */
 
-import { batchesOf, drive } from '../support/drive.js';
+import { batchesOf, drive, storeKeys } from '../support/drive.js';
 import { keyOf, valueText } from '../support/requests.js';
 import type { RunningServer } from '../support/servers.js';
 
@@ -40,8 +40,7 @@ export function stringKey(index: number): string {
 }
 
 export async function storeStrings(server: RunningServer, count: number): Promise<void> {
-  const batches = batchesOf(count, BATCH_ELEMENTS, (i) => ['SET', stringKey(i), VALUE]);
-  await drive(server, batches, OK, FILL_CONNECTIONS);
+  await storeKeys(server, { prefix: 'key:', count }, VALUE);
 }
 
 /** A divisor of `size`, so that all requests have the same reply. */

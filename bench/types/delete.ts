@@ -1,8 +1,8 @@
 /** The longest step on any thread from the DEL of a large set until its memory is free. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { PROBE, probeOf } from '../steps/read-probe.js';
 import { infoNumber, OURS, ourCommand } from '../support/contestants.js';
 import { countText } from '../support/format.js';
+import { PROBE, probeOf } from '../support/read-probe.js';
 import { withClient } from '../support/resp-client.js';
 import { printProgress } from '../support/run.js';
 import { withServer } from '../support/servers.js';

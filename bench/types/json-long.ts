@@ -1,12 +1,13 @@
 /** The longest wait of another client's GETs beside each kind of long JSON command. */
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Generator } from '../server/generator/client.js';
 import { buildCommands } from '../support/contestants.js';
+import { Pacer } from '../support/pacer/pacer.js';
 import { type RunningServer, withServers } from '../support/servers.js';
 import type { Context } from './context.js';
+import { storeStrings, VALUE } from './data.js';
 
-const STRINGS = { keys: { prefix: 'key:', count: 10_000 }, valueBytes: 64 };
+const PACE = { keys: { prefix: 'key:', count: 10_000 }, valueBytes: VALUE.length, connections: 4, rate: 250 };
 /** GETs run for this long before a command, and after it, while its garbage is freed. */
 const MARGIN_MS = 30;
 const SILENCE_LIMIT_MS = 60_000;
@@ -80,30 +81,31 @@ async function exchange(port: number, requests: Buffer): Promise<Buffer[]> {
 }
 
 /** Runs each command once, while another process sends a GET every millisecond. The server needs 512 MiB. */
-async function jsonWaits({ port, pid }: Pick<RunningServer, 'port' | 'pid'>, scale = 1): Promise<JsonWait[]> {
-  const generator = new Generator();
+async function jsonWaits(server: RunningServer, scale = 1): Promise<JsonWait[]> {
+  const pacer = new Pacer();
   const waits: JsonWait[] = [];
+  const margin = (): Promise<void> => sleep(MARGIN_MS);
   let payload = '';
   try {
-    await generator.run({ kind: 'fill', port, ...STRINGS, options: [] });
+    await storeStrings(server, PACE.keys.count);
     for (const [name, words] of Object.entries(longCommands(scale))) {
       const bytes = withPing(words.map((word) => (word === PAYLOAD ? payload : word)));
-      const gets = generator.start({ kind: 'paced-gets', port, pid, ...STRINGS, connections: 4, rate: 250 });
-      await sleep(MARGIN_MS);
-      gets.reset();
-      const began = performance.now();
-      const chunks = await exchange(port, bytes);
-      const ms = performance.now() - began;
-      await sleep(MARGIN_MS);
-      const { latency } = await gets.stop();
+      let chunks: Buffer[] = [];
+      let ms = 0;
+      const { max } = await pacer.during(server.port, PACE, margin, async () => {
+        const began = performance.now();
+        chunks = await exchange(server.port, bytes);
+        ms = performance.now() - began;
+        await margin();
+      });
       const reply = Buffer.concat(chunks).toString('latin1');
       if (/^\$?-/.test(reply)) throw new Error(`${name} was answered with ${reply.slice(0, 100)}`);
       if (name === 'DUMP') payload = reply.slice(reply.indexOf('\n') + 1, -PONG.length - 2);
       // Without a single GET, only the command's own time bounds the wait.
-      waits.push({ name, ms, longestWaitMs: latency === undefined ? ms : latency.max / 1000 });
+      waits.push({ name, ms, longestWaitMs: max === undefined ? ms : max / 1000 });
     }
   } finally {
-    await generator.close();
+    await pacer.close();
   }
   return waits;
 }

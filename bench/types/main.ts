@@ -16,23 +16,20 @@ import type { Context } from './context.js';
 import { measureDelete } from './delete.js';
 import { measureJson } from './json.js';
 import { measureJsonLong } from './json-long.js';
-import { measureLong } from './long.js';
 import { measureMemory } from './memory.js';
 import { COMMAND_LINE, PARTS } from './options.js';
 import { measureOrdered, measureQueue, measureRanges } from './ordered.js';
 import { measureSave } from './save.js';
 import { measureShards } from './shards.js';
 import { targetsOf } from './targets.js';
-import { measureCollections, measureStrings } from './throughput.js';
+import { measureCollections } from './throughput.js';
 
 type Part = (typeof PARTS)[number];
 
 const MEASURE: Readonly<Record<Part, (context: Context) => Promise<void>>> = {
   small: (context) => measureCollections(context, 'small'),
   large: (context) => measureCollections(context, 'large'),
-  strings: measureStrings,
   memory: (context) => measureMemory(context, 'memory'),
-  long: (context) => measureLong(context, 'long'),
   delete: measureDelete,
   shards: measureShards,
   save: measureSave,
@@ -41,7 +38,6 @@ const MEASURE: Readonly<Record<Part, (context: Context) => Promise<void>>> = {
   ranges: measureRanges,
   queue: measureQueue,
   'ordered-memory': (context) => measureMemory(context, 'ordered-memory'),
-  'ordered-long': (context) => measureLong(context, 'ordered-long'),
   bloom: measureBloom,
   json: measureJson,
   'json-long': measureJsonLong,
@@ -51,9 +47,8 @@ const NOTES = [
   'Throughput: fields of 16 B, values and members of 64 B. All reads hit, HMGET reads 10 fields, HSET overwrites, SADD adds new members, and SPOP removes as many. GET reads as many strings as there are elements.',
   'Ordered types: pushed values of 64 B, other elements and members of 16 B, integer scores, stream entries of two fields. ZADD adds new members and ZPOPMIN removes as many; ZADD-update gives a member another score. LINDEX reads the middle hundredth of its list. Ten consumers hold the pending entries, read 100 at a time.',
   'Within a round the servers take turns, of some milliseconds each.',
-  'Replies are compared byte by byte; those of SPOP, HGETALL and SMEMBERS by type and length; those of pushes, ZPOPMIN, ZINCRBY and XADD with a pattern.',
+  'Replies are compared byte by byte; those of SPOP by type and length; those of pushes, ZPOPMIN, ZINCRBY and XADD with a pattern.',
   'The floor (--floor) is a Node server that parses nothing and sends canned replies. Where the client limits it, no server can be faster in this benchmark.',
-  'A GET beside long commands is timed from when it was due, so its wait can span several of them.',
   'A baseline that does not choose shards by slot has both keys of about one COPY in four on the same shard.',
 ];
 
@@ -68,7 +63,6 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const { only, rounds, requests, shards } = options;
   const baseline = options.baseline === undefined ? undefined : resolve(options.baseline, 'dist/main.js');
   if (baseline !== undefined && !existsSync(baseline)) throw new UsageError(`--baseline: there is no ${baseline}`);
-  if (baseline === undefined && only.includes('strings')) printProgress('no --baseline: strings are not compared\n');
   const peers = findPeers(options.redis ? REDIS_AND_VALKEY : []);
   const contestants = [...peers.redisPeers.map((peer) => redisCommand(peer)), ourCommand(shards)];
   const metrics = new Metrics();
@@ -78,7 +72,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   publish(
     COMMAND_LINE,
     {
-      setup: `${countText(rounds, 'round')} (DEL and long commands of ordered types: at most 3; of JSON: 2; memory and save: 1) of ${countText(requests, 'request')} (a fifth without a pipeline or over shards, a tenth with both and for the queue, three quarters for ordered types, 1/25 for ranges); ${CONNECTIONS} connections; ${countText(shards, 'shard')} unless stated otherwise`,
+      setup: `${countText(rounds, 'round')} (DEL: at most 3; long JSON commands: 2; memory and save: 1) of ${countText(requests, 'request')} (a fifth without a pipeline or over shards, a tenth with both and for the queue, three quarters for ordered types, 1/25 for ranges); ${CONNECTIONS} connections; ${countText(shards, 'shard')} unless stated otherwise`,
       peers,
       metrics,
       columns: COLUMNS,

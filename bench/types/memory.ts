@@ -7,7 +7,7 @@ import { residentBytes } from '../support/process-stats.js';
 import { valueText } from '../support/requests.js';
 import { type RunningServer, withServer } from '../support/servers.js';
 import { type Context, selected } from './context.js';
-import { FILL_CONNECTIONS, SMALL, store, VALUE } from './data.js';
+import { FILL_CONNECTIONS, OK, SMALL, store, VALUE } from './data.js';
 import type { WorkloadName } from './options.js';
 import { makePending, type Shape, storeLists, storeSortedSets, storeStreams } from './ordered-data.js';
 
@@ -26,6 +26,11 @@ interface Case extends Shape {
   readonly prepare?: Store;
   readonly fill: Store;
 }
+
+const storeExpiring: Store = (server, { prefix, keys }) => {
+  const sets = batchesOf(keys, 100, (i) => ['SET', prefix + i, VALUE, 'EX', '100000']);
+  return drive(server, sets, OK, FILL_CONNECTIONS);
+};
 
 function casesOf(elements: number): Record<'memory' | 'ordered-memory', Case[]> {
   const large = { prefix: 'key:', keys: 1, size: elements };
@@ -46,6 +51,7 @@ function casesOf(elements: number): Record<'memory' | 'ordered-memory', Case[]> 
         content: 'fields (8 + 20 B)',
         fill: storing({ nameBytes: 8, value: valueText(20) }),
       },
+      { ...large, name: 'expiring', keys: elements, size: 1, content: 'string (64 B) with a TTL', fill: storeExpiring },
     ],
     'ordered-memory': [
       { ...large, name: 'zset', content: 'members with scores (16 B)', fill: storeSortedSets },

@@ -1,8 +1,7 @@
-/** The targets of bench:types. Ratios are to the better of Redis and Valkey, unless the text names the baseline. */
+/** The targets of bench:types. Ratios are to the better of Redis and Valkey. */
 
 import { ratioOf } from '../support/comparison.js';
-import { BASELINE, OURS } from '../support/contestants.js';
-import { countText } from '../support/format.js';
+import { OURS } from '../support/contestants.js';
 import type { Metrics } from '../support/metrics.js';
 import { below, type Limits, shareOf, type Target, timesFaster } from '../support/targets.js';
 import { BLOOM_WORKLOADS } from './bloom.js';
@@ -30,16 +29,6 @@ function collectionTargets(metrics: Metrics, shape: string, text: string): Targe
   });
 }
 
-function stringTargets(shards: number): Target[] {
-  return PIPELINES.flatMap((depth) =>
-    ['GET', 'SET'].map((name) => {
-      const text = `${name} against the baseline, ${countText(shards, 'shard')}, pipeline ${depth}`;
-      const figure = `strings-${shards}/${name}-p${depth}/per-second`;
-      return { ...target(text, figure, timesFaster(1, 1.05)), peer: BASELINE };
-    }),
-  );
-}
-
 function shardTargets(depth: number): Target[] {
   const limits = below(COPY_US / 5, COPY_US / 20);
   return ['COPY', 'MSETNX', 'SMOVE'].map((name) =>
@@ -63,7 +52,6 @@ function orderedTargets(metrics: Metrics): Target[] {
     target('resident memory, large list', 'memory/list/resident', shareOf(1.05, 1)),
     target('resident memory, large stream', 'memory/stream/resident', shareOf(0.95, 0.85)),
     target('resident memory, pending entries', 'memory/pending/resident', shareOf(0.2, 0.12)),
-    target('GET p99.9 beside long commands of ordered types', 'ordered-long/loop/p999', shareOf(1 / 20, 1 / 100)),
   ];
 }
 
@@ -71,11 +59,9 @@ export function targetsOf(metrics: Metrics): Target[] {
   return [
     ...collectionTargets(metrics, 'small', 'small keys'),
     ...collectionTargets(metrics, 'large', 'one large key'),
-    ...[1, 4].flatMap(stringTargets),
     target('resident memory, large hash', 'memory/hash/resident', shareOf(0.7, 0.6)),
     target('resident memory, large set', 'memory/set/resident', shareOf(0.45, 0.35)),
     target('resident memory, small hashes', 'memory/small-hashes/resident', shareOf(0.8, 0.7)),
-    target('GET p99.9 beside long commands', 'long/loop/p999', shareOf(1 / 20, 1 / 100)),
     target('DEL of a large set: longest step (us)', 'delete/any', below(1000, 300)),
     ...PIPELINES.flatMap(shardTargets),
     target('resident growth during a save (% of the data)', 'save/resident', below(110, 100)),

@@ -1,12 +1,11 @@
-/** Throughput of single-key commands: hashes and sets against the peers, strings against another build. */
+/** Throughput of single-key commands on hashes and sets. */
 
-import { buildCommands } from '../support/contestants.js';
 import { floorCommand } from '../support/floor.js';
 import { countText } from '../support/format.js';
 import type { Random } from '../support/requests.js';
 import { compare, type Workload } from './compare.js';
 import type { Context } from './context.js';
-import { elementName, type Fill, OK, ONE, SMALL, store, storeStrings, stringKey, VALUE, VALUE_REPLY } from './data.js';
+import { elementName, type Fill, ONE, SMALL, store, storeStrings, stringKey, VALUE, VALUE_REPLY } from './data.js';
 
 const FIELD_BYTES = 16;
 const MEMBER_BYTES = VALUE.length;
@@ -85,24 +84,4 @@ export async function measureCollections(context: Context, id: 'small' | 'large'
   const floor = context.options.floor && id === 'large' ? [floorCommand(workloads)] : [];
   const servers = [...context.contestants, ...floor];
   await compare(context, servers, { id, title, workloads, pipelined: requests, single: requests / 5 });
-}
-
-export async function measureStrings(context: Context): Promise<void> {
-  const { elements, requests } = context.options;
-  const get = getWorkload(elements);
-  const workloads: Workload[] = [
-    get,
-    { ...get, name: 'SET', request: (random) => ['SET', stringKey(random.below(elements)), VALUE], reply: OK },
-  ];
-  for (const shards of [1, 4]) {
-    const id = `strings-${shards}`;
-    const title = `Strings, ${countText(shards, 'shard')}`;
-    await compare(context, buildCommands(context, shards), {
-      id,
-      title,
-      workloads,
-      pipelined: requests,
-      single: requests / 5,
-    });
-  }
 }

@@ -5,17 +5,13 @@ import { bytesField, message } from '../../bench/cluster/protobuf.js';
 import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
-const ROWS = ['follower-SET-c1', 'follower-EVALSHA-c1'];
-
 it.runIf(IS_THOROUGH)('bench:cluster measures writes, reads and a fail-over', { timeout: LIMIT_MS }, async () => {
-  const { stdout, json } = await runBench('cluster', ['--smoke', '--no-etcd', '--no-redis', '--rows', ROWS.join()]);
+  const { stdout, json } = await runBench('cluster', ['--smoke', '--no-etcd', '--no-redis']);
   expect(json.failures).toEqual([]);
   for (const id of ['set-p16', 'set-p1', 'get-p16', 'get-p1']) {
     expect(sampled(json, `${id}/per-second`).nodes, id).toBeGreaterThan(0);
   }
-  for (const id of ROWS) {
-    expect(sampled(json, `${id}/per-second`).nodes, id).toBeGreaterThan(0);
-  }
+  expect(sampled(json, 'set-p16/per-second').follower).toBeGreaterThan(0);
   expect(sampled(json, 'single-p16/per-second').single).toBeGreaterThan(0);
   expect(sampled(json, 'fail-over').nodes).toBeGreaterThan(0);
   expect(stdout).toContain('A smoke run');

@@ -12,17 +12,10 @@ interface JsonReport {
 
 it('bench:ladder measures every rung', { timeout: LIMIT_MS }, async () => {
   const { stdout, json } = await runBench<JsonReport>('ladder', ['--smoke']);
-  expect(json.steps.map(({ command, depth }) => `${command} ${depth}`)).toEqual([
-    'GET 1',
-    'SET 1',
-    'GET 16',
-    'SET 16',
-    'GET 64',
-    'SET 64',
-  ]);
+  expect(json.steps.map(({ command, depth }) => `${command} ${depth}`)).toEqual(['GET 16', 'SET 16']);
   for (const { samples } of json.steps) {
     expect(Object.keys(samples)).toEqual(['engine', 'ring', 'sockets, ring', 'sockets, auto']);
     for (const [perSecond] of Object.values(samples)) expect(perSecond).toBeGreaterThan(0);
   }
-  expect(stdout).toContain('GET, one by one');
+  expect(stdout).toContain('GET, 16 at a time');
 });

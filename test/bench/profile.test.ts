@@ -1,6 +1,7 @@
 /** Smoke test of bench:profile. */
 import { describe, expect, it } from 'vitest';
 import type { ThreadProfile } from '../../bench/profile/cpu-profile.js';
+import { ifThorough } from '../support/seed.js';
 import { LIMIT_MS, runBench } from './run-bench.js';
 
 interface JsonReport {
@@ -9,7 +10,7 @@ interface JsonReport {
 }
 
 describe('bench:profile', () => {
-  it.each(['get', 'keys'])(
+  it.each(['get', ...ifThorough('keys')])(
     'reports where the threads spend their time: %s',
     { timeout: LIMIT_MS },
     async (workload) => {

@@ -10,16 +10,6 @@ const REPORT = `====== GET ======
   100000 requests completed in 0.50 seconds
   50 parallel clients
 
-Latency by percentile distribution:
-0.000% <= 0.095 milliseconds (cumulative count 1)
-50.000% <= 0.143 milliseconds (cumulative count 51000)
-99.219% <= 0.303 milliseconds (cumulative count 99230)
-99.902% <= 0.519 milliseconds (cumulative count 99905)
-100.000% <= 0.799 milliseconds (cumulative count 100000)
-
-Cumulative distribution of latencies:
-100.000% <= 0.807 milliseconds (cumulative count 100000)
-
 Summary:
   throughput summary: 199600.80 requests per second
 `;
@@ -35,13 +25,11 @@ describe('statistics', () => {
 
 describe("redis-benchmark's report", () => {
   it('is parsed', () => {
-    const { requests, requestsPerSecond, latency } = parseReport(REPORT);
-    expect({ requests, requestsPerSecond }).toEqual({ requests: 100_000, requestsPerSecond: 199_600.8 });
-    expect(latency).toEqual({ p50: 143, p99: 303, p999: 519, max: 799 });
+    expect(parseReport(REPORT)).toEqual({ requests: 100_000, requestsPerSecond: 199_600.8 });
   });
 
-  it('is rejected if it has no latency distribution', () => {
-    expect(() => parseReport('Could not connect to Redis')).toThrow(/no distribution/);
+  it('is rejected if it has no results', () => {
+    expect(() => parseReport('Could not connect to Redis')).toThrow(/no number of requests/);
   });
 });
 

@@ -20,10 +20,10 @@ it.runIf(IS_THOROUGH && process.platform === 'linux')(
       '--floor',
     ]);
     expect(json.failures).toEqual([]);
-    expect(json.targets).toHaveLength(88);
+    expect(json.targets).toHaveLength(78);
     for (const { figure } of json.targets) expect(sampled(json, figure), figure).toHaveProperty('ringshard');
     expect(sampled(json, 'ordered-large/LINDEX-p16/per-second').floor).toBeGreaterThan(0);
-    expect(sampled(json, 'strings-4/GET-p16/per-second').baseline).toBeGreaterThan(0);
+    expect(sampled(json, 'shards/COPY-p16/per-second').baseline).toBeGreaterThan(0);
   },
 );
 

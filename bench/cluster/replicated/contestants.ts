@@ -7,8 +7,7 @@ import { FLOOR } from '../../support/contestants.js';
 import { withClient } from '../../support/resp-client.js';
 import { type RunningServer, redisCommand, startServer, withLog } from '../../support/servers.js';
 import { LIMIT_MS } from '../partitioned/fleet.js';
-import { serverOf } from '../roles.js';
-import { startCluster } from '../run.js';
+import { serverOf, startCluster } from '../run.js';
 
 /** Stopping either stops all three processes. */
 export type Trio = Readonly<Record<'leader' | 'follower', RunningServer>>;

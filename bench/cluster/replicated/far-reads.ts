@@ -7,10 +7,11 @@ import { rotated } from '../../support/rounds.js';
 import { MAIN } from '../../support/servers.js';
 import { prepare, runFor } from '../../support/throughput.js';
 import { GET, SINGLE, VALUE } from '../../support/workloads.js';
-import { type Options, ROLES } from '../options.js';
-import { serverOf } from '../roles.js';
+import type { Options } from '../options.js';
+import { serverOf } from '../run.js';
 import { startNodes } from './contestants.js';
 
+const ROLES = ['leader', 'follower'] as const;
 const { id, roundTripMs, connections, writesPerSecond } = FAR_READS;
 const READS = { ...GET, ...SINGLE, name: id, connections };
 const METRIC = { id, group: `GET with round trips of ${roundTripMs} ms`, label: 'GET', unit: 'per second' } as const;

@@ -5,7 +5,7 @@ import { joinCluster } from '../../../test/support/load/real-servers.js';
 import type { StorageKind } from '../../figures/rows.js';
 import { type RunningServer, redisCommand, startServer, withLog } from '../../support/servers.js';
 import { replicated, trioOf } from '../replicated/contestants.js';
-import { serverAt } from '../roles.js';
+import { serverAt } from '../run.js';
 
 const limitOf = (mebibytes: number): Record<string, string> => ({
   maxmemory: `${mebibytes}mb`,

@@ -1,22 +1,18 @@
-/** `npm run bench -- steps`: the longest step of commands with many keys, measured by probe.mjs. See `--help`. */
+/** The longest step of commands with many keys, measured by probe.mjs. */
 import { countText } from '../support/format.js';
-import { Metrics } from '../support/metrics.js';
-import type { OptionsOf } from '../support/options.js';
+import type { Metrics } from '../support/metrics.js';
 import { freePort } from '../support/ports.js';
-import { publish } from '../support/report.js';
+import { PROBE, probeOf } from '../support/read-probe.js';
 import { encodeRequest, keyOf, valueText } from '../support/requests.js';
-import { printProgress, runBenchmark } from '../support/run.js';
+import { printProgress } from '../support/run.js';
 import { type RunningServer, ringshardCommand, withServer } from '../support/servers.js';
 import { spreadOf } from '../support/statistics.js';
-import { type Case, call, open } from './case.js';
-import { COMMAND_LINE } from './options.js';
+import type { Options } from './options.js';
 import { aclFileOf, otherWork } from './other-work.js';
-import { PROBE, probeOf } from './read-probe.js';
-
-type Options = OptionsOf<typeof COMMAND_LINE>;
+import { type Case, call, open } from './step-case.js';
 
 const VALUE_BYTES = 16;
-const COLUMNS = ['acceptor', 'shard', 'consensus', 'median', 'worst', 'whole command'] as const;
+export const STEP_COLUMNS = ['acceptor', 'shard', 'consensus', 'median', 'worst', 'whole command'] as const;
 /** These rounds include compiling and the first use of memory. They count only for the least results. */
 const WARM_UP_ROUNDS = 1;
 
@@ -91,7 +87,7 @@ function warm(runs: readonly Run[]): readonly Run[] {
   return runs.length > WARM_UP_ROUNDS ? runs.slice(WARM_UP_ROUNDS) : runs;
 }
 
-/** The values of COLUMNS. A thread that does not exist has none. */
+/** The values of STEP_COLUMNS. A thread that does not exist has none. */
 function summaryOf(runs: readonly Run[], hasLog: boolean): (number | undefined)[] {
   const least = (of: (run: Run) => number) => Math.min(...runs.map(of));
   const [acceptor, shard, consensus] = [0, 1, 2].map((thread) => least(({ steps }) => steps[thread] as number));
@@ -99,12 +95,13 @@ function summaryOf(runs: readonly Run[], hasLog: boolean): (number | undefined)[
   return [acceptor, shard, hasLog ? consensus : undefined, longest?.median, longest?.max, least(({ whole }) => whole)];
 }
 
-await runBenchmark(COMMAND_LINE, async (options) => {
-  if (process.platform !== 'linux') throw new Error("a thread's CPU time is read from /proc, which needs Linux");
-  const metrics = new Metrics();
+/** Returns the notes for the report. */
+export async function measureSteps(setups: readonly string[], options: Options, metrics: Metrics): Promise<string[]> {
+  if (process.platform !== 'linux')
+    return ["Steps are skipped: a thread's CPU time is read from /proc, which needs Linux."];
   const round = roundOf(options);
   const collected: string[] = [];
-  for (const setup of options.only) {
+  for (const setup of setups) {
     for (const shards of options.shards) {
       const group = `${setup}, ${countText(Number(shards), 'shard')}`;
       printProgress(`${group}\n`);
@@ -124,7 +121,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
             unit: 'us',
           } as const;
           const summary = summaryOf(runs.get(label) ?? [], setup === 'log');
-          for (const [at, column] of COLUMNS.entries()) metrics.add(metric, column, 0, summary[at]);
+          for (const [at, column] of STEP_COLUMNS.entries()) metrics.add(metric, column, 0, summary[at]);
         }
         const all = [...runs].flatMap(([name, some]) => warm(some).map((run) => ({ name, ...run })));
         const names = all.flatMap(({ name, collections }) => new Array<string>(collections).fill(name));
@@ -134,22 +131,13 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       });
     }
   }
-  publish(
-    COMMAND_LINE,
-    {
-      setup: `${countText(options.keys, 'key')} of 16 B per command, values of ${VALUE_BYTES} B, ${countText(options.rounds, 'round')}`,
-      metrics,
-      columns: COLUMNS.map((name) => ({ name, title: name, role: 'aside' })),
-      notes: [
-        'acceptor, consensus: CPU time of the longest event-loop iteration. shard: of the longest duty-cycle round.',
-        'They include system calls and garbage collection, and are the least of the rounds.',
-        'median, worst: of the longest step on any thread, over the rounds after the first, which compiles and touches memory.',
-        'The whole command is in elapsed time, slowed by the probe.',
-        'With tracking, MGET enters the keys in the tracking table and DEL sends an invalidation for each.',
-        `other: ${countText(options.users, 'user')} or clients, and a document of about ${options.users * 200} bytes.`,
-        ...collected,
-      ],
-    },
-    options,
-  );
-});
+  return [
+    'acceptor, consensus: CPU time of the longest event-loop iteration. shard: of the longest duty-cycle round.',
+    'They include system calls and garbage collection, and are the least of the rounds.',
+    'median, worst: of the longest step on any thread, over the rounds after the first, which compiles and touches memory.',
+    'The whole command is in elapsed time, slowed by the probe.',
+    'With tracking, MGET enters the keys in the tracking table and DEL sends an invalidation for each.',
+    `other: ${countText(options.users, 'user')} or clients, and a document of about ${options.users * 200} bytes.`,
+    ...collected,
+  ];
+}

@@ -2,8 +2,7 @@
 
 import type { Expected } from '../support/drive.js';
 import { bulkReplyBytes } from '../support/requests.js';
-import { type Fill, store, VALUE, VALUE_REPLY } from './data.js';
-import type { WorkloadName } from './options.js';
+import { type Fill, store, VALUE, VALUE_REPLY } from '../types/data.js';
 import {
   arrayReply,
   ELEMENT_BYTES,
@@ -12,17 +11,17 @@ import {
   scattered,
   storeLists,
   storeSortedSets,
-} from './ordered-data.js';
+} from '../types/ordered-data.js';
 
-export interface LongCommand {
-  readonly name: WorkloadName;
+interface LongCommand {
+  readonly name: string;
   readonly args: string;
   readonly fill: Fill;
   /** Lazy, because an exact reply is tens of megabytes. */
   readonly reply: () => Expected;
 }
 
-export function unorderedCommands(size: number): LongCommand[] {
+export function longCommands(size: number): LongCommand[] {
   const one = { keys: 1, size, nameBytes: ELEMENT_BYTES };
   const names = size * bulkReplyBytes(ELEMENT_BYTES);
   return [
@@ -47,11 +46,6 @@ export function unorderedCommands(size: number): LongCommand[] {
       },
       reply: () => `:${size}\r\n`,
     },
-  ];
-}
-
-export function orderedCommands(size: number): LongCommand[] {
-  return [
     {
       name: 'LRANGE',
       args: 'list:0 0 -1',

@@ -1,6 +1,6 @@
 /** Reads the results of probe.mjs from a server that was started with `--import PROBE`. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { RunningServer } from '../support/servers.js';
+import type { RunningServer } from './servers.js';
 
 export const PROBE = new URL('./probe.mjs', import.meta.url).href;
 const REPORT_LIMIT_MS = 30_000;

@@ -1,4 +1,4 @@
-/** What bench:steps measures, and how it talks to the server. */
+/** Work whose steps are measured, and how it is sent to the server. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { encodeRequest } from '../support/requests.js';

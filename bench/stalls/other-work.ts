@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onEnd } from '../support/children.js';
 import { encodeRequest } from '../support/requests.js';
-import { type Case, call, open } from './case.js';
+import { type Case, call, open } from './step-case.js';
 
 const CONNECTS_AT_ONCE = 100;
 

@@ -1,25 +1,19 @@
 /** BullMQ from the first job added to the last one completed. The producer and the worker run in this process. */
 import { performance } from 'node:perf_hooks';
 import { Queue, Worker } from 'bullmq';
-import { matchesFilter } from '../support/options.js';
 import { totalCpuSeconds } from '../support/process-stats.js';
 import { withClient } from '../support/resp-client.js';
 import { type Measurement, measureLoads } from '../support/rounds.js';
-import { type RunningServer, withServers } from '../support/servers.js';
-import type { Context, Sizes } from './options.js';
+import type { RunningServer } from '../support/servers.js';
+import type { Run } from './options.js';
 
 const BULK = 1000;
 const CONCURRENCY = 50;
 /** Near 100, a faster server would not help. */
 const CLIENT = { group: 'The BullMQ process', unit: 'percent' } as const;
 
-export async function measureBullmq(context: Context): Promise<void> {
-  if (!matchesFilter(context.options.rows, 'BullMQ')) return;
-  await withServers(context.contestants, (servers) => runBullmq(context, servers, 'BullMQ'));
-}
-
 export async function runBullmq(
-  { options: { jobs, rounds }, metrics }: Sizes,
+  { options: { jobs, rounds }, metrics }: Run,
   servers: readonly RunningServer[],
   name: string,
 ): Promise<void> {
