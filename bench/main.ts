@@ -9,6 +9,15 @@ const NAMES = readdirSync(new URL('.', import.meta.url))
 
 /** Further names, each with the benchmark and the arguments that it stands for. */
 const ALIASES = new Map([
+  ['growth', 'micro --only growth'],
+  ['ladder', 'micro --only ladder'],
+  ['load', 'micro --only load'],
+  ['log', 'micro --only log'],
+  ['http', 'protocols --only http'],
+  ['memcached', 'protocols --only memcached'],
+  ['pubsub', 'protocols --only pubsub'],
+  ['tls', 'protocols --only tls'],
+  ['paxos', 'cluster --leaderless'],
   ['peers', 'requests --rows plain,memory'],
   ['scripts', 'requests --rows EVALSHA,MULTI,scripts,start'],
   ['server', 'requests --rows plain,memory,start'],

@@ -8,6 +8,7 @@ import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { measureFailOvers } from './fail-over.js';
+import { measureLeaderless } from './leaderless/index.js';
 import { COMMAND_LINE } from './options.js';
 import { measurePartitioned } from './partitioned/index.js';
 import { measureReplicated } from './replicated/index.js';
@@ -24,6 +25,7 @@ const failOverNote = (gaps: readonly number[]): string =>
 await runBenchmark(COMMAND_LINE, async (options) => {
   if (options.partitioned) return measurePartitioned(options);
   if (options.replicated) return measureReplicated(options);
+  if (options.leaderless) return measureLeaderless(options);
   if (options.storage) return measureStorage(options);
   const { rounds } = options;
   const peers = findPeers([...(options.etcd ? ['etcd' as const] : []), ...(options.redis ? REDIS_AND_VALKEY : [])]);

@@ -2,11 +2,14 @@
 import { FAR_READS, IDLE_ROWS, REPLICATED_ROWS, STORAGE_KINDS, TAKEOVERS } from '../figures/rows.js';
 import { commandLine, type OptionsOf } from '../support/options.js';
 
+const PARTITIONED_PARTS = ['capacity', 'scaling', 'division', 'forwarding', 'guests', 'move', 'growth'] as const;
+const LEADERLESS_PARTS = ['locks', 'contention', 'memory', 'outage'] as const;
+
 export const COMMAND_LINE = commandLine(
   {
     name: 'bench:cluster',
     about:
-      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with Redis and Valkey, and leader reads with an unreplicated server. Also measures writes at a follower, and the write outage after the leader is killed. With --partitioned it measures a cluster of several groups instead, with --replicated three nodes against a Redis primary with two replicas, and with --storage caches in memory and on disk.',
+      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with Redis and Valkey, and leader reads with an unreplicated server. Also measures writes at a follower, and the write outage after the leader is killed. With --partitioned it measures a cluster of several groups instead, with --replicated three nodes against a Redis primary with two replicas, with --storage caches in memory and on disk, and with --leaderless that database against the Raft database.',
     example: '--rounds 3 --seconds 2 --fail-overs 10',
   },
   {
@@ -29,8 +32,8 @@ export const COMMAND_LINE = commandLine(
     partitioned: { kind: 'flag', help: 'measure capacity, forwarding, moves and growth of a partitioned cluster' },
     only: {
       kind: 'names',
-      of: ['capacity', 'scaling', 'division', 'forwarding', 'guests', 'move', 'growth'],
-      help: 'with --partitioned: the parts to run',
+      of: [...PARTITIONED_PARTS, ...LEADERLESS_PARTS],
+      help: 'parts of --partitioned, and from locks on of --leaderless',
     },
     movedKeys: { kind: 'whole', help: 'with --partitioned: keys to move under load', default: 1_000_000, smoke: 2000 },
     nodeMegabytes: {
@@ -52,6 +55,14 @@ export const COMMAND_LINE = commandLine(
     storage: { kind: 'flag', help: 'measure full caches in memory and on disk, and the takeover of a lost node' },
     rate: { kind: 'whole', help: 'with --storage: lookups a second', default: 4000, smoke: 2000 },
     limit: { kind: 'whole', value: '<MiB>', help: 'with --storage: maxmemory of each node', default: 128, smoke: 32 },
+    leaderless: { kind: 'flag', help: 'measure locks, many clients on one key, memory and outages in both databases' },
+    kills: {
+      kind: 'whole',
+      help: 'with --leaderless: nodes to kill; every other one is the Raft leader',
+      default: 20,
+      smoke: 1,
+    },
+    keys: { kind: 'whole', help: 'with --leaderless: keys for the memory', default: 50_000, smoke: 500 },
     etcd: { kind: 'unless', help: 'skip etcd' },
     redis: { kind: 'unless', help: 'skip Redis and Valkey' },
   },

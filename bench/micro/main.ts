@@ -1,7 +1,13 @@
 /** `npm run bench -- micro`: individual components, compared with common alternatives. See `--help`. */
-import { publish } from '../support/report.js';
+import { Metrics } from '../support/metrics.js';
+import { matchesFilter } from '../support/options.js';
+import { publish, type Report } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
-import { COMMAND_LINE, type GROUPS } from './options.js';
+import { measureGrowth } from './growth.js';
+import { measureLadder } from './ladder/index.js';
+import { measureLoad } from './load/index.js';
+import { measureLog } from './log/index.js';
+import { COMMAND_LINE, GROUPS, LOAD_PARTS, type Options } from './options.js';
 import { type Result, rowsOf, runSuite, type Settings, type Suite } from './suite.js';
 import { allocatorSuites } from './suites/allocator.js';
 import { framingSuites } from './suites/framing.js';
@@ -27,10 +33,10 @@ interface Measured {
   readonly results: readonly Result[];
 }
 
-await runBenchmark(COMMAND_LINE, async (options) => {
+async function measureSuites(options: Options): Promise<Report> {
   const suites: Measured[] = [];
   for (const [group, makeAll] of Object.entries(MAKERS)) {
-    if (!options.only.includes(group)) continue;
+    if (!matchesFilter(options.only, group)) continue;
     for (const make of makeAll(options)) {
       const suite = make();
       const { name, item } = suite;
@@ -38,14 +44,41 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       suites.push({ group, name, item, results: await runSuite(suite, options) });
     }
   }
-  publish(
-    COMMAND_LINE,
-    {
-      setup: `${options.seconds} s for each case`,
-      notes: ['Less time is better. +/- is the 95 % confidence interval of the mean.'],
-      tables: suites.map(({ name, item, results }) => ({ heading: name, rows: rowsOf(item, results) })),
-      more: { suites },
-    },
-    options,
-  );
+  return {
+    setup: `${options.seconds} s for each case`,
+    notes: ['Less time is better. +/- is the 95 % confidence interval of the mean.'],
+    tables: suites.map(({ name, item, results }) => ({ heading: name, rows: rowsOf(item, results) })),
+    more: { suites },
+  };
+}
+
+/** Growth comes last, because it leaves gigabytes of garbage. */
+const PARTS = [
+  { names: GROUPS, measure: measureSuites },
+  { names: ['log'], measure: measureLog },
+  { names: LOAD_PARTS, measure: measureLoad },
+  { names: ['ladder'], measure: measureLadder },
+  { names: ['growth'], measure: measureGrowth },
+];
+
+await runBenchmark(COMMAND_LINE, async (options) => {
+  const metrics = new Metrics();
+  const reports: Report[] = [];
+  for (const { names, measure } of PARTS) {
+    const chosen = names.filter((name) => matchesFilter(options.only, name));
+    if (chosen.length === 0) continue;
+    const report = await measure(options, metrics);
+    reports.push({ ...report, setup: `${chosen.join(', ')}: ${report.setup}` });
+  }
+  const peers = reports.find((report) => report.peers)?.peers;
+  const report: Report = {
+    setup: reports.map(({ setup }) => setup).join('\n'),
+    ...(peers && { peers }),
+    metrics,
+    columns: reports.flatMap(({ columns = [] }) => columns),
+    notes: reports.flatMap(({ notes = [] }) => notes),
+    tables: reports.flatMap(({ tables = [] }) => tables),
+    more: Object.assign({}, ...reports.map(({ more }) => more)),
+  };
+  publish(COMMAND_LINE, report, options);
 });

@@ -3,7 +3,7 @@ import { performance } from 'node:perf_hooks';
 import { Queue, Worker } from 'bullmq';
 import { totalCpuSeconds } from '../support/process-stats.js';
 import { withClient } from '../support/resp-client.js';
-import { type Measurement, measureLoads } from '../support/rounds.js';
+import { addMeasurement, type Measurement, rotated } from '../support/rounds.js';
 import type { RunningServer } from '../support/servers.js';
 import type { Run } from './options.js';
 
@@ -19,14 +19,13 @@ export async function runBullmq(
 ): Promise<void> {
   const busy = { ...CLIENT, id: `${name}/generator-busy`, label: `${name}: busy` };
   for (const server of servers) await runJobs(server, jobs);
-  const measure = async (server: RunningServer): Promise<Measurement> => {
-    const before = performance.eventLoopUtilization();
-    const measurement = await runJobs(server, jobs);
-    const round = metrics.get(busy.id)?.samples[server.name]?.length ?? 0;
-    metrics.add(busy, server.name, round, 100 * performance.eventLoopUtilization(before).utilization);
-    return measurement;
-  };
-  await measureLoads(metrics, { rounds, cases: [{ name }], servers, measure });
+  for (let round = 0; round < rounds; round++) {
+    for (const server of rotated(servers, round)) {
+      const before = performance.eventLoopUtilization();
+      addMeasurement(metrics, name, server.name, round, await runJobs(server, jobs));
+      metrics.add(busy, server.name, round, 100 * performance.eventLoopUtilization(before).utilization);
+    }
+  }
 }
 
 async function runJobs({ port, pid, pids = [pid] }: RunningServer, jobs: number): Promise<Measurement> {

@@ -1,6 +1,6 @@
 /** Runs the built `ringshard load` in this process and measures the server's CPU time meanwhile. */
 
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism, constants, setPriority } from 'node:os';
 import { parseLoad } from '../../dist/cli/load/options/parse.js';
 import type { Plan } from '../../dist/cli/load/plan/plan.js';
@@ -60,9 +60,7 @@ export interface LoadRun {
 function planOf(args: readonly string[]): Plan {
   const request = parseLoad(args, {
     variables: {},
-    readFile: (path) => {
-      throw new Error(`unexpected read of ${path}`);
-    },
+    readFile: (path) => readFileSync(path, 'utf8'),
     cores: availableParallelism(),
     randomSeed: () => SEED,
   });

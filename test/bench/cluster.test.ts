@@ -50,3 +50,11 @@ it('bench:cluster --replicated measures writes, their floor, and reads at a foll
   expect(measured('far-reads')).toEqual(['leader', 'follower']);
   expect(sampled(json, 'idle-1').ringshard).toBeGreaterThan(0);
 });
+
+it('bench:cluster --leaderless measures both databases', { timeout: LIMIT_MS }, async () => {
+  const { json } = await runBench('paxos', ['--smoke', '--seconds', '0.05', '--warmup', '0.01']);
+  expect(json.failures).toEqual([]);
+  for (const id of ['locks/new/per-second', 'contention/per-second', 'memory/timer', 'outage/leader/shared']) {
+    expect(sampled(json, id), id).toEqual({ raft: expect.any(Number), paxos: expect.any(Number) });
+  }
+});

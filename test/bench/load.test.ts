@@ -1,10 +1,10 @@
-/** Smoke test of bench:load. Checks that the output is complete and a stall is detected, not speed. */
+/** Smoke test of bench:micro --only load. Checks that the output is complete and a stall is detected, not speed. */
 import { describe, expect, it } from 'vitest';
-import { OURS, THEIRS } from '../../bench/load/speed.js';
-import { calculatedMs, type StallOutcome } from '../../bench/load/stall.js';
+import { OURS, THEIRS } from '../../bench/micro/load/speed.js';
+import { calculatedMs, type StallOutcome } from '../../bench/micro/load/stall.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
-describe('bench:load', () => {
+describe('bench:micro --only load', () => {
   it('measures speed and a stall', { timeout: LIMIT_MS }, async () => {
     const { stdout, json } = await runBench<{ stall?: StallOutcome }>('load', ['--smoke']);
     expect(json.failures).toEqual([]);

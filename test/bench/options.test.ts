@@ -1,6 +1,6 @@
 /** The command line of every benchmark, without running one. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { type CommandLine, type CommonOptions, commandLine, matchesFilter } from '../../bench/support/options.js';
 import { runBenchmark } from '../../bench/support/run.js';
@@ -45,8 +45,21 @@ describe('npm run bench', () => {
     expect([stdout.match(/(?<=^ {2})\w+/gm), status]).toEqual([FOLDERS, 0]);
   });
 
+  it('has aliases whose arguments are valid', async () => {
+    // Importing the file would run it, and a process for each alias is slow.
+    const aliases = [...readFileSync('bench/main.ts', 'utf8').matchAll(/^ {2}\['\w+', '(\w+) (.+)'\],$/gm)];
+    expect(aliases).toHaveLength(13);
+    for (const [alias, name, args = ''] of aliases) {
+      const line = await commandLineOf(`bench:${name}`);
+      expect(() => line.read(args.split(' ')), alias).not.toThrow();
+    }
+  });
+
   it('passes the options on, and refuses an unknown name', () => {
-    expect(bench('log', '--nonsense')).toMatchObject({ status: 2, stderr: expect.stringMatching(/^bench:log: /) });
+    expect(bench('peers', '--html', 'page.html')).toMatchObject({
+      status: 2,
+      stderr: expect.stringMatching(/^bench: 'peers' runs 'requests .*\nbench:requests: unknown option '--html'/),
+    });
     expect(bench('support')).toMatchObject({ status: 2, stderr: expect.stringContaining("there is no 'support'") });
   });
 });

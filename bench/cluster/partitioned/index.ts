@@ -5,6 +5,7 @@ import { REDIS_COLUMNS } from '../../support/comparison.js';
 import { countText, formatNumber } from '../../support/format.js';
 import { lengthText } from '../../support/load.js';
 import { Metrics } from '../../support/metrics.js';
+import { UsageError } from '../../support/options.js';
 import { findPeers, REDIS_AND_VALKEY } from '../../support/peers.js';
 import { publish } from '../../support/report.js';
 import { printProgress } from '../../support/run.js';
@@ -27,7 +28,9 @@ export async function measurePartitioned(options: Options): Promise<void> {
     ...peers.redisPeers.map((peer) => ['move', () => measureReshard(peer, options, metrics)] as const),
     ['growth', measureGrowth],
   ] as const;
-  for (const [name, measure] of parts.filter(([name]) => options.only.includes(name))) {
+  const chosen = parts.filter(([name]) => options.only.includes(name));
+  if (chosen.length === 0) throw new UsageError(`--only: choose from ${parts.map(([name]) => name).join(', ')}`);
+  for (const [name, measure] of chosen) {
     printProgress(`${name}\n`);
     await metrics.attempt(name, () => measure(options, metrics));
   }
