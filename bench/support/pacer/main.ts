@@ -3,6 +3,7 @@
  * timed from its due time. Lateness of this process's own timer is not charged to the server, but reported separately.
  */
 import { createHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { type Connection, openConnections } from '../connection.js';
 import { bulkReplyBytes, Pipeline, Random } from '../requests.js';
 import type { Order, Pace, Waits } from './pacer.js';
@@ -22,6 +23,7 @@ async function start(port: number, { keys, valueBytes, connections, rate }: Pace
   const request = new Pipeline('GET', keys, [], 1);
   const interval = 1000 / rate;
   const dueTimes = new Map<Connection, number>();
+  const served = new Set<Connection>();
   const sendIfDue = (connection: Connection, wasBusy: boolean): void => {
     const now = performance.now();
     const due = dueTimes.get(connection) as number;
@@ -37,6 +39,7 @@ async function start(port: number, { keys, valueBytes, connections, rate }: Pace
     firstByte: '$',
     onAnswered: (connection) => {
       record(connection);
+      served.add(connection);
       sendIfDue(connection, true);
     },
     onError: (error) => {
@@ -49,6 +52,8 @@ async function start(port: number, { keys, valueBytes, connections, rate }: Pace
   const timer = setInterval(() => {
     for (const connection of pool) sendIfDue(connection, false);
   }, TICK_MS);
+  // A busy server accepts connections late, and that wait is not what is measured.
+  while (served.size < connections) await sleep(TICK_MS);
   return () => {
     clearInterval(timer);
     for (const connection of pool) {
