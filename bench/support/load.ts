@@ -1,6 +1,6 @@
 /** Runs the built `ringshard load` in this process and measures the server's CPU time meanwhile. */
 
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism, constants, setPriority } from 'node:os';
 import { parseLoad } from '../../dist/cli/load/options/parse.js';
 import type { Plan } from '../../dist/cli/load/plan/plan.js';
@@ -14,6 +14,8 @@ export type { LoadResult } from '../../dist/cli/load/result/result.js';
 const NEAR = 0.05;
 /** Fixed, so that runs are repeatable. */
 const SEED = 1;
+/** Utilization above which the generator counts as the bottleneck. */
+const BUSY = 0.95;
 
 /** Smoke runs use a request count instead of a duration, so that even a busy machine yields samples. */
 const SMOKE_REQUESTS = 500;
@@ -58,9 +60,7 @@ export interface LoadRun {
 function planOf(args: readonly string[]): Plan {
   const request = parseLoad(args, {
     variables: {},
-    readFile: (path) => {
-      throw new Error(`unexpected read of ${path}`);
-    },
+    readFile: (path) => readFileSync(path, 'utf8'),
     cores: availableParallelism(),
     randomSeed: () => SEED,
   });
@@ -92,4 +92,9 @@ export async function runLoad(
   const serverCpuUs =
     before === undefined || after === undefined || requests === 0 ? undefined : ((after - before) * 1e6) / requests;
   return { result, serverCpuUs };
+}
+
+/** Whether the generator was the bottleneck, so that the server may be faster. */
+export function isBounded({ generator }: LoadResult): boolean {
+  return !generator.valid || generator.utilization > BUSY;
 }

@@ -1,7 +1,8 @@
 /** Generates strings, hashes and sets, and stores them. */
+
+import { batchesOf, drive, storeKeys } from '../support/drive.js';
 import { keyOf, valueText } from '../support/requests.js';
 import type { RunningServer } from '../support/servers.js';
-import { batchesOf, drive } from './drive.js';
 
 export const VALUE = valueText(64);
 export const VALUE_REPLY = `$${VALUE.length}\r\n${VALUE}\r\n`;
@@ -39,8 +40,7 @@ export function stringKey(index: number): string {
 }
 
 export async function storeStrings(server: RunningServer, count: number): Promise<void> {
-  const batches = batchesOf(count, BATCH_ELEMENTS, (i) => ['SET', stringKey(i), VALUE]);
-  await drive(server, batches, OK, FILL_CONNECTIONS);
+  await storeKeys(server, { prefix: 'key:', count }, VALUE);
 }
 
 /** A divisor of `size`, so that all requests have the same reply. */

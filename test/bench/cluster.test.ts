@@ -5,17 +5,13 @@ import { bytesField, message } from '../../bench/cluster/protobuf.js';
 import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
-const ROWS = ['follower-SET-c1', 'follower-EVALSHA-c1'];
-
 it.runIf(IS_THOROUGH)('bench:cluster measures writes, reads and a fail-over', { timeout: LIMIT_MS }, async () => {
-  const { stdout, json } = await runBench('cluster', ['--smoke', '--no-etcd', '--no-redis', '--rows', ROWS.join()]);
+  const { stdout, json } = await runBench('cluster', ['--smoke', '--no-etcd', '--no-redis']);
   expect(json.failures).toEqual([]);
   for (const id of ['set-p16', 'set-p1', 'get-p16', 'get-p1']) {
     expect(sampled(json, `${id}/per-second`).nodes, id).toBeGreaterThan(0);
   }
-  for (const id of ROWS) {
-    expect(sampled(json, `${id}/per-second`).nodes, id).toBeGreaterThan(0);
-  }
+  expect(sampled(json, 'set-p16/per-second').follower).toBeGreaterThan(0);
   expect(sampled(json, 'single-p16/per-second').single).toBeGreaterThan(0);
   expect(sampled(json, 'fail-over').nodes).toBeGreaterThan(0);
   expect(stdout).toContain('A smoke run');
@@ -53,4 +49,12 @@ it('bench:cluster --replicated measures writes, their floor, and reads at a foll
   for (const name of ['WAIT-p1', 'GET-c1']) expect(measured(`replicated/${name}/per-second`).sort()).toEqual(servers);
   expect(measured('far-reads')).toEqual(['leader', 'follower']);
   expect(sampled(json, 'idle-1').ringshard).toBeGreaterThan(0);
+});
+
+it('bench:cluster --leaderless measures both databases', { timeout: LIMIT_MS }, async () => {
+  const { json } = await runBench('paxos', ['--smoke', '--seconds', '0.05', '--warmup', '0.01']);
+  expect(json.failures).toEqual([]);
+  for (const id of ['locks/new/per-second', 'contention/per-second', 'memory/timer', 'outage/leader/shared']) {
+    expect(sampled(json, id), id).toEqual({ raft: expect.any(Number), paxos: expect.any(Number) });
+  }
 });

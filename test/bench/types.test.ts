@@ -1,10 +1,10 @@
 /** Smoke test of bench:types, and its check of replies. */
 
 import { expect, it } from 'vitest';
+import { ourCommand } from '../../bench/support/contestants.js';
+import { call } from '../../bench/support/drive.js';
 import { withServer } from '../../bench/support/servers.js';
 import type { Verdict } from '../../bench/support/targets.js';
-import { ourCommand } from '../../bench/types/context.js';
-import { call } from '../../bench/types/drive.js';
 import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
@@ -20,10 +20,10 @@ it.runIf(IS_THOROUGH && process.platform === 'linux')(
       '--floor',
     ]);
     expect(json.failures).toEqual([]);
-    expect(json.targets).toHaveLength(88);
+    expect(json.targets).toHaveLength(78);
     for (const { figure } of json.targets) expect(sampled(json, figure), figure).toHaveProperty('ringshard');
     expect(sampled(json, 'ordered-large/LINDEX-p16/per-second').floor).toBeGreaterThan(0);
-    expect(sampled(json, 'strings-4/GET-p16/per-second').baseline).toBeGreaterThan(0);
+    expect(sampled(json, 'shards/COPY-p16/per-second').baseline).toBeGreaterThan(0);
   },
 );
 

@@ -3,12 +3,11 @@ import { fileURLToPath } from 'node:url';
 import type { Cluster } from '../../../test/support/cluster/cluster.js';
 import type { RedisPeer } from '../../../test/support/installed.js';
 import { waitFor } from '../../../test/support/wait.js';
+import { FLOOR } from '../../support/contestants.js';
 import { withClient } from '../../support/resp-client.js';
 import { type RunningServer, redisCommand, startServer, withLog } from '../../support/servers.js';
-import { FLOOR } from '../../types/context.js';
 import { LIMIT_MS } from '../partitioned/fleet.js';
-import { serverOf } from '../roles.js';
-import { startCluster } from '../run.js';
+import { serverOf, startCluster } from '../run.js';
 
 /** Stopping either stops all three processes. */
 export type Trio = Readonly<Record<'leader' | 'follower', RunningServer>>;

@@ -1,16 +1,17 @@
 /** GETs at the leader and at a follower, with delay between the nodes, while other keys are written. */
 import { sleep } from '../../../test/support/wait.js';
 import { FAR_READS } from '../../figures/rows.js';
-import { prepare, runFor } from '../../scripts/throughput.js';
-import { GET, SINGLE, VALUE } from '../../scripts/workloads.js';
 import type { Metrics } from '../../support/metrics.js';
 import { type Reply, type RespClient, withClient } from '../../support/resp-client.js';
 import { rotated } from '../../support/rounds.js';
 import { MAIN } from '../../support/servers.js';
-import { type Options, ROLES } from '../options.js';
-import { serverOf } from '../roles.js';
+import { prepare, runFor } from '../../support/throughput.js';
+import { GET, SINGLE, VALUE } from '../../support/workloads.js';
+import type { Options } from '../options.js';
+import { serverOf } from '../run.js';
 import { startNodes } from './contestants.js';
 
+const ROLES = ['leader', 'follower'] as const;
 const { id, roundTripMs, connections, writesPerSecond } = FAR_READS;
 const READS = { ...GET, ...SINGLE, name: id, connections };
 const METRIC = { id, group: `GET with round trips of ${roundTripMs} ms`, label: 'GET', unit: 'per second' } as const;

@@ -1,0 +1,27 @@
+/** The floor: a server that answers with canned bytes (floor.mjs). No server in Node can be faster with this client. */
+import { fileURLToPath } from 'node:url';
+import { FLOOR } from './contestants.js';
+import type { Batch } from './drive.js';
+import { encodeRequest, Random } from './requests.js';
+import type { ServerCommand } from './servers.js';
+
+interface Canned {
+  readonly request: (random: Random, serial: number) => string[];
+  readonly canned?: string;
+}
+
+export function floorCommand(workloads: readonly Canned[]): ServerCommand {
+  const kinds = workloads.flatMap(({ request, canned }) => {
+    if (canned === undefined) return [];
+    const sample = encodeRequest(request(new Random(1), 0));
+    return [{ start: `${sample.split('\n', 3).join('\n')}\n`, requestBytes: sample.length, reply: canned }];
+  });
+  const file = fileURLToPath(new URL('floor.mjs', import.meta.url));
+  return { name: FLOOR, file: process.execPath, args: [file, '{port}', JSON.stringify(kinds)] };
+}
+
+/** The same requests, with the replies that the floor gives. The client checks them as it does the real ones. */
+export function floorBatches(batches: readonly Batch[], canned: string | undefined): Batch[] {
+  if (canned === undefined) return [];
+  return batches.map((batch) => ({ ...batch, replies: batch.replies && Buffer.from(canned.repeat(batch.requests)) }));
+}
