@@ -20,10 +20,10 @@ section names other settings.`;
 
 /** Wins and losses alike, with ringshard's defaults. Tail latency is left out, because it varies severalfold. */
 const README_ROWS: readonly (readonly [title: string, part: PartName, metric: string])[] = [
-  ['a full cache of JSON and HTML: misses', 'real-text', 'misses'],
+  ['a cache of JSON and HTML: misses', 'real-text', 'misses'],
   ['… CPU time per lookup', 'real-text', 'cpu'],
   ['… median latency', 'real-text', 'p50'],
-  ['a full cache of random bytes: misses', 'real', 'misses'],
+  ['a cache of random bytes: misses', 'real', 'misses'],
   ['… bytes that had to be loaded again', 'real', 'missed-bytes'],
   ['memory of an empty server', 'memory', 'memory/plain/0x'],
   ['GET, 50 clients', 'requests', 'plain/GET-p1/per-second'],

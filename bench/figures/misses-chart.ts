@@ -1,5 +1,5 @@
 /** The chart of misses against resident memory, with a line for each server. */
-import { OURS } from '../types/context.js';
+import { OURS } from '../support/contestants.js';
 import { medianOf, type Samples } from './measured.js';
 import { CURVE_SHARES, WITH_TEXT } from './rows.js';
 import { GRID, picture, tag, text } from './svg.js';

@@ -1,5 +1,6 @@
 /** `npm run bench -- cache --curve`: the misses of the real cache against the resident memory of each server. */
 import { CURVE_SHARES, WITH_TEXT } from '../../figures/rows.js';
+import { COLUMNS, OURS } from '../../support/contestants.js';
 import { countText } from '../../support/format.js';
 import { Metrics } from '../../support/metrics.js';
 import { findPeers, REDIS_AND_VALKEY } from '../../support/peers.js';
@@ -7,7 +8,6 @@ import { residentBytes } from '../../support/process-stats.js';
 import type { Report } from '../../support/report.js';
 import { printProgress } from '../../support/run.js';
 import { type RunningServer, withServers } from '../../support/servers.js';
-import { COLUMNS, OURS } from '../../types/context.js';
 import type { Options } from '../options.js';
 import { commandsOf, keysOf, lookUp, MEMCACHED, setLimit } from './caches.js';
 import { PACKAGES, writePackageTexts } from './package-texts.js';
