@@ -27,7 +27,7 @@ it.each(Object.entries<Part>(PARTS))('the benchmark of %s accepts its arguments'
 it.runIf(IS_THOROUGH)('the parts fill their rows, and a smoke run stores nothing', { timeout: LIMIT_MS }, async () => {
   const page = await smokePageOf('types,json-long,search');
   expect(page.match(/^## .*/gm)).toEqual(['## JSON and Bloom filters', '## Search', '## Method']);
-  expect(page.match(/^\| (FLAT|HNSW), .* 100 % \|/gm)).toHaveLength(4);
+  expect(page.match(/^\| (FLAT|HNSW), .* 100 % \|/gm)).toHaveLength(6);
   expect(page.match(/x\*\* \(/g)).toHaveLength(7);
   expect(page.match(/^\| [^|]*JSON[^|]* \| [\d.,]+ ms/gm)).toHaveLength(4);
 });
