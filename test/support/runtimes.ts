@@ -1,8 +1,11 @@
 /** Bun and Deno, which `npm run peers` installs. */
 import { spawnSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
 
 /** Keeps them off the network. */
 const QUIET = ['DENO_NO_UPDATE_CHECK=1', 'DO_NOT_TRACK=1', 'BUN_ENABLE_CRASH_REPORTING=0'];
+/** Deno's caches of compiled code would otherwise be shared with all checkouts on the machine. */
+const DENO_DIR = fileURLToPath(new URL('../../.cache/deno', import.meta.url));
 
 export interface OtherRuntime {
   readonly name: string;
@@ -12,7 +15,7 @@ export interface OtherRuntime {
 }
 
 function runtime(name: string, ...flags: readonly string[]): OtherRuntime {
-  const program = [...QUIET, process.env[name.toUpperCase()] || name.toLowerCase()];
+  const program = [...QUIET, `DENO_DIR=${DENO_DIR}`, process.env[name.toUpperCase()] || name.toLowerCase()];
   const isInstalled = spawnSync('env', [...program, '--version']).status === 0;
   return { name, command: ['env', ...program, ...flags], isInstalled };
 }
