@@ -32,6 +32,9 @@ const README_ROWS: readonly (readonly [title: string, part: PartName, metric: st
   ['… one client', 'storage', 'disk-3/SET-c1/per-second'],
 ];
 
+/** A smaller ratio may be noise. */
+const CLEAR_LEAD = 1.1;
+
 /** The text of each generated file, by its path from the project's root. Of the README, only the table changes. */
 export function documentsOf(stored: Stored, readme: string): Record<string, string> {
   return {
@@ -46,14 +49,15 @@ function readmeTableOf(stored: Stored): string {
   const rows = README_ROWS.flatMap(([title, part, metric]) => {
     const figure = figureOf(stored[part], metric);
     if (figure === undefined) return [];
-    const { ours, theirs, unit } = figure;
-    const best = unit === 'per second' ? Math.max(ours, theirs) : Math.min(ours, theirs);
-    const cellOf = (n: number): string => (n === best ? `**${formatWithUnit(n, unit)}**` : formatWithUnit(n, unit));
-    return [[title, cellOf(ours), cellOf(theirs)]];
+    const { ours, theirs, unit, ratio } = figure;
+    const lead = unit === 'per second' ? ratio.median : 1 / ratio.median;
+    const cellOf = (n: number, wins: boolean): string =>
+      wins ? `**${formatWithUnit(n, unit)}**` : formatWithUnit(n, unit);
+    return [[title, cellOf(ours, lead > CLEAR_LEAD), cellOf(theirs, 1 / lead > CLEAR_LEAD)]];
   });
   const { requests } = stored;
   const origin =
     requests &&
-    `The better figure is bold. These are ${peersText(requests)}, and Node.js ${requests.machine.node}, on ${requests.machine.cores} cores shared with the client.`;
+    `Bold is better by over a tenth. These are ${peersText(requests)}, and Node.js ${requests.machine.node}, on ${requests.machine.cores} cores shared with the client.`;
   return `${paragraphs(tableOf(['', 'ringshard', 'the better of Redis and Valkey'], rows), origin ?? '')}\n`;
 }

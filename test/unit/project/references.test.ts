@@ -9,7 +9,7 @@ const FILES = ['src', 'docs', 'bench', 'scripts', 'test']
   .flatMap((folder) => readdirSync(urlOf(folder), { recursive: true }).map((name) => `${folder}/${name}`))
   .map((path) => path.replaceAll('\\', '/'))
   .filter((path) => /\.(ts|mjs|md)$/.test(path) && !path.startsWith('bench/out/'))
-  .concat('README.md', 'CONTRIBUTING.md', 'native-free-notes.md', 'vitest.config.ts');
+  .concat('README.md', 'CONTRIBUTING.md', 'SECURITY.md', 'native-free-notes.md', 'vitest.config.ts');
 
 function anchorsOf(page: string): string[] {
   const titles =
