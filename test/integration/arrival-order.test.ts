@@ -112,14 +112,29 @@ describe.each(MODES)('with %j', (mode) => {
     }
   });
 
-  it('keeps the place of a script that is new, or has not written lately', async () => {
-    const script = (writes: number) => [['EVAL', `if ARGV[2] == '1' then ${PUSH} end`, 1, 'list', 'a', writes]];
-    for (const time of ['new', 'later']) {
-      await reset();
-      await race([['SET', 'other', 1]], script(1), [['RPUSH', 'list', 'b']]);
-      expect(await send(control, [['LRANGE', 'list', 0, -1]]), time).toEqual(['a', 'b']);
-      for (let i = 0; i < 5; i++) await send(control, script(0));
+  // A large reply has the same effect on later runs as a few milliseconds of run time.
+  it.each([
+    ['short', '', ''],
+    ['slow', '', "return string.rep('x', 100000)"],
+    ['long', LONG, ''],
+  ])('keeps the place of a %s script that is new, or has not written lately', async (_, head, tail) => {
+    const swapped: string[] = [];
+    for (const before of [[], [['SET', 'other', 1]]]) {
+      for (const later of ['RPUSH', 'MULTI', 'EVAL']) {
+        const name = `after ${before.length} writes, before ${later}`;
+        const source = `${head} if ARGV[2] == '1' then ${PUSH} end ${tail} -- ${name}`;
+        const script = (writes: number) => [['EVAL', source, 1, 'list', 'a', writes]];
+        for (const time of ['new', 'later']) {
+          await reset();
+          // With a log, units pass a long script that has never written.
+          const kind = hasLog && head === LONG && time === 'new' ? 'RPUSH' : later;
+          await race(before, script(1), WRITES[kind]?.('b') ?? []);
+          if (String(await send(control, [['LRANGE', 'list', 0, -1]])) !== 'a,b') swapped.push(`${time}, ${name}`);
+          for (let i = 0; i < 5 && time === 'new'; i++) await send(control, script(0));
+        }
+      }
     }
+    expect(swapped).toEqual([]);
   });
 
   it.runIf(isCluster)('keeps the place of such a script if a lease ends before it starts', async () => {

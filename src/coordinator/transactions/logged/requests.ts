@@ -107,6 +107,8 @@ export class Requests {
         // A script that writes must not lose its place while it waits to be tried as a read.
         const isSuspect = this.commitsAlone ? mayWrite(run) : this.#writers.hasWritten(run);
         if (!goesAlong && (!isSuspect || this.#log.mayRead(connection, arrival))) return 'read';
+        // On a single node, only the queue of dry runs keeps the place of a script that waits.
+        if (this.commitsAlone && this.#writers.hasWritten(run)) return this.#writingWay;
         const isLong = this.#weights.isHeavy(run) || this.#server.executor.needs.find(run)?.wasLong === true;
         return isLong ? 'read' : this.#writingWay;
       },
@@ -153,7 +155,8 @@ export class Requests {
     const { dispatcher, executor, gate, scripts } = this.#server;
     const { client, run, ask } = request;
     const isNew = this.#writers.isNew(run);
-    const mayNeedLog = isNew || this.#writers.hasWritten(run);
+    const hasWritten = this.#writers.hasWritten(run);
+    const mayNeedLog = isNew || hasWritten;
     const done = (outcome: ScriptOutcome, micros: number): void => {
       if (outcome === WANTS_WRITE) {
         if (gate.level >= UNITS_LEVEL) this.#writers.note(run, true);
@@ -169,7 +172,7 @@ export class Requests {
       const current = currentRun(scripts, run);
       if (gate.isLoading) done(new Failure(gate.refusal(A_READ) as string), 0);
       else if (current instanceof Failure) done(current, 0);
-      else executor.submit({ client, run: current, ask, isProbe: true, mayNeedLog, done });
+      else executor.submit({ client, run: current, ask, isProbe: true, mayNeedLog, hasWritten, done });
     };
     const log = this.#log;
     if (log.mayRead((client as Client).connection, arrival)) {

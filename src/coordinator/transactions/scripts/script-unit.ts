@@ -14,7 +14,7 @@ import type { Inline } from './inline.js';
 import { outcomeOf } from './limits.js';
 import type { LongScript } from './long-scripts.js';
 import { addShardsOfKeys, type Need, type Needs } from './needs.js';
-import type { ScriptOutcome, ScriptRequest } from './task.js';
+import { type ScriptOutcome, type ScriptRequest, WANTS_WRITE } from './task.js';
 import { type ThreadedParts, ThreadedRun } from './threaded-run.js';
 import type { ThreadPool } from './threads/pool.js';
 
@@ -60,7 +60,7 @@ export class ScriptUnit implements Unit {
     this.#request = request;
     this.#need = parts.needs.find(run);
     this.wantsAll = this.#need?.takeSpread() ?? false;
-    this.isLong = request.debug !== undefined || (this.#need?.takeLong() ?? false);
+    this.isLong = request.debug !== undefined || (request.hasWritten !== true && this.#need?.takeLong() === true);
     const needsAll = logged !== undefined || request.debug?.history.mode === 'sync';
     if (needsAll || (ports.length === 1 && run.keys.length !== 0)) this.shards.fill(ports.length);
     else addShardsOfKeys(this.shards, run.keys, ports.length);
@@ -116,6 +116,7 @@ export class ScriptUnit implements Unit {
     this.shards.addAll(used);
     if (result === 'held') return this.mayWait() ? AGAIN : DONE;
     if (result === 'long') {
+      if (this.#request.hasWritten === true) return this.#review(WANTS_WRITE, used);
       needs.of(this.#request.run).noteLong();
       this.isLong = true;
     } else {

@@ -44,6 +44,11 @@ export interface ScriptTask {
 export interface ScriptRequest extends ScriptTask {
   /** See `Unit`. */
   readonly mayNeedLog?: boolean;
+  /**
+   * The probe's script has written before. If it proves long, it ends with WANTS_WRITE, because later units would reach
+   * the log while it ran on a thread.
+   */
+  readonly hasWritten?: boolean;
   /** Called once, perhaps before `submit` returns. */
   done(outcome: ScriptOutcome, micros: number): void;
 }
