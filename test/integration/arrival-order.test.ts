@@ -118,26 +118,25 @@ describe.each(MODES)('with %j', (mode) => {
     ['slow', '', "return string.rep('x', 100000)"],
     ['long', LONG, ''],
   ])('keeps the place of a %s script that is new, or has not written lately', async (_, head, tail) => {
-    const swapped: string[] = [];
     for (const before of [[], [['SET', 'other', 1]]]) {
       for (const later of ['RPUSH', 'MULTI', 'EVAL']) {
         const name = `after ${before.length} writes, before ${later}`;
         const source = `${head} if ARGV[2] == '1' then ${PUSH} end ${tail} -- ${name}`;
         const script = (writes: number) => [['EVAL', source, 1, 'list', 'a', writes]];
-        for (const time of ['new', 'later']) {
+        const raceWith = async (kind: string) => {
           await reset();
-          // With a log, units pass a long script that has never written.
-          const kind = hasLog && head === LONG && time === 'new' ? 'RPUSH' : later;
           await race(before, script(1), WRITES[kind]?.('b') ?? []);
-          if (String(await send(control, [['LRANGE', 'list', 0, -1]])) !== 'a,b') swapped.push(`${time}, ${name}`);
-          for (let i = 0; i < 5 && time === 'new'; i++) await send(control, script(0));
-        }
+          return send(control, [['LRANGE', 'list', 0, -1]]);
+        };
+        // With a log, units pass the first run of a long script.
+        expect(await raceWith(hasLog && head === LONG ? 'RPUSH' : later), `new, ${name}`).toEqual(['a', 'b']);
+        for (let i = 0; i < 5; i++) await send(control, script(0));
+        expect(await raceWith(later), `idle, ${name}`).toEqual(['a', 'b']);
       }
     }
-    expect(swapped).toEqual([]);
   });
 
-  it.runIf(isCluster)('keeps the place of such a script if a lease ends before it starts', async () => {
+  it.runIf(hasLog)('keeps the place of such a script if a lease ends before it starts', async () => {
     const script = (writes: number) => [['EVAL', `if ARGV[2] ~= '0' then ${PUSH} end`, 1, 'list', 'a', writes]];
     for (const writes of [1, 0, 0, 0, 0, 0]) await send(control, script(writes));
     await reset();

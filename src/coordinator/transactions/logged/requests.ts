@@ -99,6 +99,8 @@ export class Requests {
     const client = request.client as Client;
     const { connection } = client;
     const arrival = this.#log.lane.reads.arrivalOf(connection);
+    // The answer of `mayRead` is kept, because a tick of the clock can change it before the script starts.
+    let isReadable = false;
     this.#order.add(client, {
       way: () => {
         if (this.#writers.writesLately(run)) return this.#writingWay;
@@ -106,17 +108,18 @@ export class Requests {
         const goesAlong = this.#log.lane.takesReads(connection) && connection.isInLog;
         // A script that writes must not lose its place while it waits to be tried as a read.
         const isSuspect = this.commitsAlone ? mayWrite(run) : this.#writers.hasWritten(run);
-        if (!goesAlong && (!isSuspect || this.#log.mayRead(connection, arrival))) return 'read';
+        isReadable = !goesAlong && isSuspect && this.#log.mayRead(connection, arrival);
+        if (isReadable || (!goesAlong && !isSuspect)) return 'read';
         // On a single node, only the queue of dry runs keeps the place of a script that waits.
         if (this.commitsAlone && this.#writers.hasWritten(run)) return this.#writingWay;
         const isLong = this.#weights.isHeavy(run) || this.#server.executor.needs.find(run)?.wasLong === true;
         return isLong ? 'read' : this.#writingWay;
       },
       start: (place, way) => {
-        const read = (): void => this.#tryAsRead(request, arrival, place);
+        const read = (): void => this.#tryAsRead(request, arrival, place, false);
         if (way !== 'read') this.#logScript(request, arrival, place);
         else if (connection.isInLog) this.#proposer.unit([], NO_GUARD, { client, settle: read });
-        else read();
+        else this.#tryAsRead(request, arrival, place, isReadable);
       },
     });
   }
@@ -151,7 +154,7 @@ export class Requests {
   }
 
   /** Runs the script as a probe, once this node has all writes that were acknowledged before `arrival`. */
-  #tryAsRead(request: ScriptRequest, arrival: number, place: Place): void {
+  #tryAsRead(request: ScriptRequest, arrival: number, place: Place, isReadable: boolean): void {
     const { dispatcher, executor, gate, scripts } = this.#server;
     const { client, run, ask } = request;
     const isNew = this.#writers.isNew(run);
@@ -175,12 +178,11 @@ export class Requests {
       else executor.submit({ client, run: current, ask, isProbe: true, mayNeedLog, hasWritten, done });
     };
     const log = this.#log;
-    if (log.mayRead((client as Client).connection, arrival)) {
+    if (isReadable || log.mayRead((client as Client).connection, arrival)) {
       start();
       return;
     }
-    // Later requests wait for a script that may turn out to write. A script that has written before gets here if it is
-    // heavy, or if a read lease has stopped covering it since it was routed.
+    // Later requests wait for a script that may turn out to write. A script that has written gets here if it is heavy.
     if (mayNeedLog && !this.commitsAlone) dispatcher.order.enter(request);
     void log
       .readable()
