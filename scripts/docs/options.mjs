@@ -64,7 +64,7 @@ function acceptedSection() {
     '## Accepted, without effect',
     '',
     'These Redis options are validated, stored and shown by CONFIG GET, but change nothing. Their feature does not exist',
-    'here or needs no tuning.',
+    'here or needs no tuning. A value that asks for such a feature, like `replicaof host port`, may be refused.',
     '',
     `${names(({ hidden }) => !hidden).join(', ')}.`,
     '',

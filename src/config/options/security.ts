@@ -32,7 +32,7 @@ export const SECURITY = {
   masteruser: effective(text(undefined, 'a text', '<name>'), {
     default: '',
     defaultText: 'the default user',
-    summary: 'user with which this node logs in to the other groups of a partitioned cluster; it needs all rights',
+    summary: 'user with which a node without `cluster-secret` logs in to the other groups; it needs all rights',
     alias: 'primaryuser',
     live: true,
     secret: true,
