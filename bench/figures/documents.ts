@@ -18,11 +18,10 @@ Above 1x is better for throughput. Below 1x is better for misses, CPU time, late
 figures are in brackets. With a log, all servers run with \`appendonly yes\` and \`appendfsync everysec\`, unless a
 section names other settings.`;
 
-/** Wins and losses alike, with ringshard's defaults. Tail latency is left out, because it varies severalfold. */
+/** Wins and losses alike, with ringshard's defaults. Latency is left out, because it varies severalfold. */
 const README_ROWS: readonly (readonly [title: string, part: PartName, metric: string])[] = [
   ['a cache of JSON and HTML: misses', 'real-text', 'misses'],
   ['… CPU time per lookup', 'real-text', 'cpu'],
-  ['… median latency', 'real-text', 'p50'],
   ['a cache of random bytes: misses', 'real', 'misses'],
   ['… bytes that had to be loaded again', 'real', 'missed-bytes'],
   ['memory of an empty server', 'memory', 'memory/plain/0x'],
