@@ -35,10 +35,10 @@ it('shows the median of the ratios to the peer that is better at each figure', (
   expect(documents['docs/performance.svg']).toContain('>0.50x<');
 });
 
-it("has a figure for each of the README's ten rows, and changes nothing around them", () => {
+it("has a figure for each of the README's nine rows, and changes nothing around them", () => {
   const readme = documentsOf(stored, 'Before.\n<!-- figures -->\nold\n<!-- /figures -->\nAfter.\n')['README.md'];
   expect(readme).toMatch(/^Before\.\n<!-- figures -->\n\|.*\.\n<!-- \/figures -->\nAfter\.\n$/s);
-  expect(readme?.match(/^\| .* \| \**\d/gm)).toHaveLength(10);
+  expect(readme?.match(/^\| .* \| \**\d/gm)).toHaveLength(9);
 });
 
 it('compares three nodes with Redis and the floor, and a far follower with its leader', () => {
