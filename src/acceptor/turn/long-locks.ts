@@ -29,7 +29,8 @@ export class ShardWaiter {
 export class LongLocks {
   readonly #engine: Engine;
   readonly #all = new Set<LongLock>();
-  readonly #waiters = new Map<number, Set<ShardWaiter>>();
+  /** In order of arrival, each with the shards that it waits for. */
+  readonly #waiters = new Map<ShardWaiter, ShardSet>();
   readonly shards = new ShardSet();
   readonly busy = new ShardSet();
   /** The error of the latest busy lock. It stays, for refusals that wait behind earlier replies. */
@@ -57,11 +58,11 @@ export class LongLocks {
 
   /** Wakes the waiter once, when a long lock on this shard ends or turns busy. */
   wait(shard: number, waiter: ShardWaiter): void {
-    const waiters = this.#waiters.get(shard) ?? new Set();
-    if (waiters.has(waiter)) return;
+    const awaited = this.#waiters.get(waiter) ?? new ShardSet();
+    if (awaited.has(shard)) return;
     if (waiter.shard !== shard && waiter.detours++ >= DETOURS_MAX && !this.busy.has(shard)) this.contended = shard;
     waiter.shard = shard;
-    this.#waiters.set(shard, waiters.add(waiter));
+    this.#waiters.set(waiter, awaited.add(shard));
   }
 
   /** Resolves at a moment when none of the shards has a long lock. */
@@ -100,11 +101,9 @@ export class LongLocks {
   }
 
   #wake(shards: ShardSet): void {
-    for (const [shard, waiters] of [...this.#waiters]) {
-      if (!shards.has(shard)) continue;
-      this.#waiters.delete(shard);
-      if (this.contended === shard) this.contended = -1;
-      for (const { wake } of waiters) wake();
-    }
+    const woken = [...this.#waiters].filter(([, awaited]) => awaited.overlaps(shards));
+    for (const [waiter] of woken) this.#waiters.delete(waiter);
+    if (this.contended >= 0 && shards.has(this.contended)) this.contended = -1;
+    for (const [{ wake }] of woken) wake();
   }
 }

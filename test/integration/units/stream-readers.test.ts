@@ -82,8 +82,11 @@ describe.each([
       expect(await race(1, ['s'], writes)).toEqual(['2-0']);
     });
 
-    it('a reader that waits for the end of a script', async () => {
-      const script = await s.stall("redis.call('XLEN', 's')");
+    it.each([
+      ['reads', "redis.call('XLEN', 's')"],
+      ['writes', "redis.call('XLEN', 's') redis.call('SET', 'other', 1)"],
+    ])('a reader that waits for the end of a script that %s', async (_, source) => {
+      const script = await s.stall(source);
       const ids = race(1, ['s'], writes);
       await s.waiting(3);
       await script.finish();

@@ -28,6 +28,7 @@ import { currentRun } from '../scripts/scripts.js';
 import { type ScriptOutcome, type ScriptRequest, WANTS_WRITE } from '../scripts/task.js';
 import type { UpcomingKeys } from '../scripts/upcoming-keys.js';
 import { admitTransaction, isPlain } from './admit.js';
+import { behindLongLocks } from './behind-long-locks.js';
 import { ClientOrder, type Place, type Way } from './client-order.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
 import { describeWatches } from './guards.js';
@@ -117,7 +118,8 @@ export class Requests {
       },
       start: (place, way) => {
         const read = (): void => this.#tryAsRead(request, arrival, place, false);
-        if (way !== 'read') this.#logScript(request, arrival, place);
+        if (way !== 'read')
+          behindLongLocks(this.#server.dispatcher, way, () => this.#logScript(request, arrival, place));
         else if (connection.isInLog) this.#proposer.unit([], NO_GUARD, { client, settle: read });
         else this.#tryAsRead(request, arrival, place, isReadable);
       },
@@ -278,7 +280,10 @@ export class Requests {
         });
         place.pass(way);
       };
-      this.#order.add(client, { way: () => (isQueued() ? this.#writingWay : 'entry'), start });
+      this.#order.add(client, {
+        way: () => (isQueued() ? this.#writingWay : 'entry'),
+        start: (place, way) => behindLongLocks(this.#server.dispatcher, way, () => start(place, way)),
+      });
     });
   }
 

@@ -224,6 +224,9 @@ export class DryRunQueue implements DryRunOwner {
       this.#release();
       this.#answer(draft, draft.requests, outcomes);
       if (replayMicros !== undefined) this.#noteEntry(replayMicros);
+    } else if (this.waiting.length === 0) {
+      // With the reservation of a killed script, a later run would overtake the writes that it holds back.
+      this.#release();
     }
     this.#schedule();
   }
