@@ -16,7 +16,7 @@ import { advance } from "./indexer";
 import { addTarget, isApproximate, keepEstimate, NEIGHBOURS_MIN, Target } from "./nearest";
 import { indexOf, Probe, Search, setStatistic, statisticAt } from "./plan";
 import { Field, fieldAt, fieldCount } from "./schema";
-import { estimateOf, fourOf, paddedDimensions, roughDistance, Rounded, signBytes, Signs } from "./vectors";
+import { estimateOf, fourOf, isBeyond, paddedDimensions, roughDistance, Rounded, signBytes, Signs } from "./vectors";
 
 const QUERIES: u32 = 32;
 /** Rows that are drawn for them at most, since a row may have no vector. */
@@ -122,7 +122,9 @@ function scanSome(search: Search, sample: Sample, target: Target, until: u64): v
     target.estimate = estimateOf(changetype<Signs>(target.signs), signs, target.cosines, signBytes(field));
     const isFound = !(target.estimate > load<f32>(target.estimates));
     if (isFound) keepEstimate(target);
-    const distance = roughDistance(target.rounded, changetype<Rounded>(cellAt(target.codes.bytes, search.cursor)), field);
+    const rounded = changetype<Rounded>(cellAt(target.codes.bytes, search.cursor));
+    if (isBeyond(target.rounded, rounded, field, load<f32>(distances + ((NEIGHBOURS_MIN - 1) << 2)))) continue;
+    const distance = roughDistance(target.vector, rounded, field);
     let place = NEIGHBOURS_MIN;
     for (; place != 0 && distance < load<f32>(distances + ((place - 1) << 2)); place--) {
       if (place < NEIGHBOURS_MIN) store<f32>(distances + (place << 2), load<f32>(distances + ((place - 1) << 2)));

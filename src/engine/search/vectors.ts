@@ -114,9 +114,22 @@ function roundedProduct(query: Rounded, row: Rounded, field: Field): f64 {
   return <f64>integers * query.scale * row.scale;
 }
 
-/** Orders rows as their distances from the query do, but for the rounding. */
-export function roughDistance(query: Rounded, row: Rounded, field: Field): f32 {
-  return <f32>((field.metric == METRIC_L2 ? <f64>row.length * row.length / 2 : 0) - roundedProduct(query, row, field));
+/**
+ * The distance to a row's bytes, from padded floats that have length 1 for the cosine. It sums differences, because
+ * between near vectors the rounding error of a product can exceed their distance.
+ */
+export function roughDistance(query: usize, row: Rounded, field: Field): f32 {
+  let sums = f32x4.splat(0);
+  for (let i: u32 = 0; i < paddedDimensions(field); i += 4) {
+    let a = v128.load(query + (i << 2));
+    let b = fourOf(row, i);
+    if (field.metric != METRIC_IP) a = b = f32x4.sub(a, b);
+    sums = f32x4.add(sums, f32x4.mul(a, b));
+  }
+  addEffort(field.dimensions / 2);
+  const sum = sumOfLanes(sums);
+  if (field.metric == METRIC_IP) return 1 - sum;
+  return field.metric == METRIC_COSINE ? sum / 2 : sum;
 }
 
 /** Whether `exactDistance` is certain to exceed the limit. An overflow gives NaN, and so no certainty. */

@@ -112,6 +112,7 @@ describe('the recall of a large HNSW field', () => {
 
   it.each<[string, (random: Random) => Float32Array, number, number]>([
     ['unequal variances', (random) => randomVector(random, 256).map((x, i) => x / (1 + i) ** 0.8), 0.98, 1],
+    ['a common offset', (random) => randomVector(random, 256).map((x, i) => 3 + x / (1 + i)), 0.9, 1],
     ['few axes that are not zero', sparse, 0.93, 1],
     ['noise', (random) => randomVector(random, 256), 0.6, 0.95],
   ])('is what FT.INFO estimates, with %s', async (_, draw, least, most) => {
