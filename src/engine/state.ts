@@ -75,7 +75,7 @@ export class State {
   largestSharedBytes: u32;
   /** memory/lent.ts */
   lentPages: u32;
-  /** `usedBytes` before the JSON command that is running, or 0 (type/json/loan.ts). */
+  /** `usedBytes` before the running step of a JSON command or a search, or 0 (type/json/loan.ts, search/loan.ts). */
   bytesBeforeLoan: u32;
   /** The working memory of paused JSON commands, and the one that may have much (type/json/steps/coroutine.ts). */
   exemptBytes: u32;

@@ -7,7 +7,7 @@ import { state } from "../state";
 import { bytesIn } from "./pools";
 
 export function usedBytes(): f64 {
-  // Another thread may ask while a JSON command runs, and must not evict for its working memory.
+  // Another thread may ask while a JSON command or a search runs, and must not evict for its working memory.
   const before = state().bytesBeforeLoan;
   return max<f64>((before != 0 ? <f64>before : <f64>state().usedBytes) - <f64>state().exemptBytes, 0);
 }

@@ -18,7 +18,7 @@ export function touchPages(page: u32, count: u32): void {
   }
 }
 
-/** Rises with `residentPages`, but not during a JSON command: evicting for its working memory would gain nothing. */
+/** Rises with `residentPages`, but not for a JSON command or a search: evicting for their memory would gain nothing. */
 export function pagesTouchedOutsideLoans(): u32 {
   return state().pagesTouchedOutsideLoans;
 }

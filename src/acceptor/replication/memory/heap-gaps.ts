@@ -33,7 +33,7 @@ export class HeapGaps {
       const touched = engine.exports.pagesTouchedOutsideLoans();
       if (hasGaps) grown += Math.max(0, touched - (this.#touchedPages[shard] ?? touched)) * PAGE;
       this.#touchedPages[shard] = touched;
-      // The working memory of JSON commands does not count.
+      // The working memory of JSON commands and searches does not count.
       resident += Math.max(Math.min(touched, residentPages), residentPages - LOAN_MAX_PAGES) * PAGE;
     }
     // As without a log, there is one margin for gaps and one for working memory.

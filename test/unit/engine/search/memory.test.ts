@@ -92,7 +92,7 @@ describe('the memory of an index', () => {
     const kinds = readers.map((reader) => reader.takeBytes().toString('latin1', 0, 4).replace(/^\*.*/, 'found'));
     housekeep(stack);
     expect([...new Set(kinds)].sort()).toEqual(outcomes);
-    expect(await keyCount(stack)).toBeGreaterThan(0.95 * keys);
+    expect(await keyCount(stack)).toBeGreaterThan(0.98 * keys);
   });
 
   it('makes writes fail without eviction, and searches still find every stored key', async () => {
