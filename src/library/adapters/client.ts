@@ -18,6 +18,8 @@ export interface Connection {
   readonly prefix: string;
   /** For invalidations, and commands whose first argument is their only key. */
   readonly send: Send;
+  /** Whether commands for one key may overtake each other. */
+  readonly isPool: boolean;
   /** Whether the client will not connect by itself. */
   isClosed(): boolean;
 }
@@ -122,6 +124,7 @@ export async function connect(source: ClientSource): Promise<Connection> {
     client,
     prefix,
     send: prefix === '' ? send : withPrefix(send, prefix),
+    isPool: 'totalClients' in client,
     isClosed: () => known.status === 'end' || known.isOpen === false,
   };
 }

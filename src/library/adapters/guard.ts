@@ -144,6 +144,15 @@ export class Guard {
     return this.#timed(words, this.timeoutMs, onFailure, undefined, via);
   }
 
+  /** Like `send`, for a command that must run after one that has just been sent. Only a pool has to wait for that. */
+  sendBehind(earlier: Promise<unknown>, words: Words): Promise<unknown> {
+    return this.send(words, async () => {
+      const { isPool, send } = this.#connection ?? (await this.connection());
+      if (isPool) await earlier;
+      return send(words);
+    });
+  }
+
   /**
    * Like `send`, for a command that earlier releases did without, so that a user's permissions may lack it. The caller
    * falls back if `isForbidden`. That is reported once, and the command is tried again only after a pause.

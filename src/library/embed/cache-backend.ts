@@ -9,8 +9,8 @@ export interface Backend {
   readonly isAvailable: boolean;
   send(words: readonly string[]): Promise<unknown>;
   sendOptional(words: readonly string[]): Promise<unknown>;
+  sendBehind(earlier: Promise<unknown>, words: readonly string[]): Promise<unknown>;
   release(key: string, token: string): Promise<unknown>;
-  replace(words: readonly string[]): Promise<unknown>;
   delete(key: string): Promise<boolean>;
   invalidate(tags: readonly string[], isStale: boolean): Promise<unknown>;
   report(error: unknown): void;
@@ -25,8 +25,8 @@ export function directBackend(send: Send): Backend {
     isAvailable: true,
     send,
     sendOptional: send,
+    sendBehind: (_earlier, words) => send(words),
     release: (key, token) => send(['CACHE.RELEASE', key, token]).catch(() => {}),
-    replace: send,
     delete: (key) => send(['UNLINK', key]).then(Boolean),
     invalidate: (tags, isStale) => send([isStale ? 'CACHE.STALE' : 'CACHE.INVALIDATE', ...tags]),
     report: () => {},

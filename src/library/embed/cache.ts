@@ -11,6 +11,7 @@ import {
   type EntryOptions,
   type InvalidateOptions,
   type Load,
+  leaseMsOf,
   loadedOf,
   NO_TAGS,
   type Serializer,
@@ -63,6 +64,8 @@ export class Cache {
   readonly #reader: EntryReader;
   readonly #loader: Loader;
   readonly #waiter = new LoadWaiter(after);
+  /** By key, the end of its latest `set`. A read that is called meanwhile waits for it, or it would find only the lease. */
+  readonly #writes = new Map<string, Promise<unknown>>();
   readonly #counts: Record<Outcome, number> = { local: 0, hit: 0, stale: 0, miss: 0 };
 
   constructor(backend: Backend, serializer: Serializer = JSON, local?: LocalValues) {
@@ -98,6 +101,7 @@ export class Cache {
     options.signal?.throwIfAborted();
     const kept = this.#local?.get(key, tags);
     if (kept !== undefined) return this.#count('local', event, kept as T);
+    if (this.#writes.has(key)) await this.#writes.get(key);
     let entry = UNLEASED;
     try {
       entry = await this.#reader.read(key, tags);
@@ -128,6 +132,7 @@ export class Cache {
     return traced(event, async () => {
       const kept = this.#local?.get(name, tags);
       if (kept !== undefined) return this.#count('local', event, kept as T);
+      if (this.#writes.has(name)) await this.#writes.get(name);
       const entry = await this.#reader.read(name, tags).catch((error) => this.#tolerate(error, {}));
       const value = entry?.[0] === 'fresh' ? this.#parse(entry[1], {}) : undefined;
       return this.#count(value === undefined ? 'miss' : 'hit', event, value as T | undefined);
@@ -135,8 +140,8 @@ export class Cache {
   }
 
   /**
-   * Replaces the key's value, and ends a load that has begun. Returns false if it has only removed the old value, and
-   * rejects like `delete` if that fails too.
+   * Replaces the key's value, and ends a load that has begun. Returns false if it has only removed the old value, as
+   * when another change overtakes it. Rejects like `delete` if the removal fails.
    */
   async set(key: string, value: unknown, options: EntryOptions = {}): Promise<boolean> {
     checkOptions(options);
@@ -145,23 +150,33 @@ export class Cache {
     const [name, tags] = [checkedKey(key), [...tagsOf(options), ...loaded.addedTags]];
     return traced({ operation: 'set', key: name, tags }, async () => {
       const [text] = this.#loader.serialize(loaded.value, {});
-      if (text !== undefined && loaded.expiry !== undefined) {
-        try {
-          await this.#backend.replace([
-            'CACHE.SET',
-            name,
-            text,
-            ...loaded.expiry,
-            ...(tags.length === 0 ? [] : ['TAGS', ...tags]),
-          ]);
-          return true;
-        } catch (error) {
-          this.#tolerate(error, {});
-        }
-      }
-      await this.#backend.delete(name);
-      return false;
+      const deleted = this.#backend.delete(name);
+      if (text === undefined || loaded.expiry === undefined) return deleted.then(() => false);
+      const leased = this.#backend.sendBehind(deleted, ['CACHE.LEASE', name, `${leaseMsOf(options)}`, ...tags]);
+      const stored = this.#store(name, leased as Promise<Entry<string>>, [text, ...loaded.expiry]);
+      const ended: Promise<unknown> = Promise.allSettled([stored]).then(
+        () => this.#writes.get(name) === ended && this.#writes.delete(name),
+      );
+      this.#writes.set(name, ended);
+      await deleted;
+      return stored;
     });
+  }
+
+  /**
+   * A client cannot take a write back, and a frozen node may run it much later. Under a lease it is void by then if the
+   * key has been set, deleted or invalidated meanwhile. For the same reason, a lost lease is not taken again.
+   */
+  async #store(key: string, leased: Promise<Entry<string>>, words: readonly string[]): Promise<boolean> {
+    let token: string | null = null;
+    try {
+      [, , token] = await leased;
+      return token !== null && (await this.#backend.send(['CACHE.SET', key, ...words, 'LEASE', token])) !== null;
+    } catch (error) {
+      if (token !== null) await this.#backend.release(key, token);
+      this.#tolerate(error, {});
+      return false;
+    }
   }
 
   /** Deletes a key, like an invalidation. Returns whether it had a value, or was being loaded. */

@@ -1,6 +1,8 @@
 /** The cache object beyond `cached`: its other methods, serializers, a loader's options, and its events. */
 import { subscribe, tracingChannel, unsubscribe } from 'node:diagnostics_channel';
+import { createClientPool } from 'redis';
 import {
+  type Cache,
   type CacheEvent,
   type CacheOptions,
   createCache,
@@ -9,7 +11,7 @@ import {
   withOptions,
 } from 'ringshard/cache';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { ioredisAt, keepLocally, PATIENT, proxyTo } from '../../support/adapters.js';
+import { HOST, ioredisAt, keepLocally, PATIENT, proxyTo } from '../../support/adapters.js';
 import { useEmbeddedServer } from '../../support/embedded-server.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
@@ -71,6 +73,46 @@ describe.each([false, true])('get, set and delete (local: %s)', (local) => {
     for (const command of ['cache.set', 'unlink']) server().faults.failNext('READONLY no', { command, times: 1000 });
     await expect(cache.set('k', 'new')).rejects.toThrow('the invalidation has failed');
   });
+});
+
+describe('a set that is overtaken', () => {
+  const changes: [string, (cache: Cache) => Promise<unknown>, string | null][] = [
+    ['set', (cache) => cache.set('k', 'new'), '"new"'],
+    ['delete', (cache) => cache.delete('k'), null],
+    ['invalidation', (cache) => cache.invalidate('t'), null],
+    ['stale mark', (cache) => cache.invalidate('t', { stale: true }), null],
+  ];
+
+  it.each(changes)('has no effect if it fails, and lands after a later %s', async (_, change, expected) => {
+    const client = server().client();
+    let late: string[] = [];
+    const call = async (...words: string[]): Promise<unknown> => {
+      if (words[0] === 'CACHE.SET') late = words;
+      else if (words[0] !== 'CACHE.RELEASE') return client.call(...words);
+      throw new Error('CLUSTERDOWN the outcome is unknown');
+    };
+    expect(await createCache({ call }, PATIENT).set('k', 'old', { tags: ['t'] })).toBe(false);
+    await change(cacheWith());
+    await client.call(...late);
+    expect(await client.call('GET', 'k')).toBe(expected);
+  });
+
+  it.each(changes)('gives way to the %s that is called next', async (_, change, expected) => {
+    const cache = cacheWith();
+    // The first round begins before the cache has its client.
+    for (let round = 0; round < 2; round++) {
+      await Promise.all([cache.set('k', 'old', { tags: ['t'] }), change(cache)]);
+      expect(await server().client().call('GET', 'k')).toBe(expected);
+    }
+  });
+});
+
+it('sets values through a pool, whose commands overtake each other', async () => {
+  const pool = createClientPool({ socket: { host: HOST, port: server().port } }, { minimum: 5, maximum: 5 });
+  await pool.connect();
+  onTestFinished(() => pool.destroy());
+  const cache = createCache(pool, PATIENT);
+  expect(await Promise.all(Array.from({ length: 200 }, (_, i) => cache.set(`k${i}`, i)))).not.toContain(false);
 });
 
 describe('typedSerializer', () => {
