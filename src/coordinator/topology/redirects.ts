@@ -69,6 +69,7 @@ export class Redirects {
     // The flag stays clear unless there is a master to redirect to.
     const isElsewhere = this.#isElsewhere[connection.socket.encrypted ? 'secure' : 'plain'];
     const isRedirected = this.#shouldRedirect(client);
+    // For a tracking client, partition/routing/forwarder.ts lifts this whenever it can.
     const isScreened = client.tracking !== undefined || connection.hops >= CAREFUL_HOPS;
     const { records } = this.#options;
     records.setFlag(connection, CONN_REDIRECTED, isElsewhere && isRedirected);

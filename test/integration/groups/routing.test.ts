@@ -230,6 +230,52 @@ describe('a plain client', () => {
     expect(await client.closed()).toEqual([[`${B}queue`, 'last']]);
   });
 
+  test('has its tracked reads forwarded together, each with its invalidation right behind the reply', async () => {
+    const long = 'x'.repeat(300_000);
+    await ask(b, 'SET', `${B}long`, long);
+    const socket = connect(a.ports.client, '127.0.0.1');
+    onTestFinished(() => void socket.destroy());
+    let received = '';
+    socket.setEncoding('utf8').on('data', (text) => (received += text));
+    const dropped = (...keys: string[]) => `>2\r\n$10\r\ninvalidate\r\n${request(...keys)}`;
+    const odd = `${B}ö\r\n$1`;
+    socket.write('HELLO 3\r\nCLIENT TRACKING ON\r\n');
+    await waitFor(() => received.endsWith('+OK\r\n'));
+    received = '';
+    const steps: [Word[], string][] = [
+      [['GET', odd], `_\r\n${dropped(odd)}`],
+      [['GET', `${A}kept`], '_\r\n'],
+      [['SET', `${C}passed`, 1], '+OK\r\n'],
+      [['GET', `${B}long`], `$${long.length}\r\n${long}\r\n${dropped(`${B}long`)}`],
+      [['MGET', odd, `${B}none`], `*2\r\n_\r\n_\r\n${dropped(odd, `${B}none`)}`],
+      [['CACHE.TAGS', odd], `*0\r\n${dropped(odd)}`],
+      [['XINFO', 'STREAM', odd], `-ERR no such key\r\n${dropped(odd)}`],
+      [['OBJECT', 'ENCODING', odd], `_\r\n${dropped(odd)}`],
+    ];
+    b.stop();
+    try {
+      socket.write(Buffer.concat(steps.map(([words]) => request(...words))));
+      await waitFor(async () => (await ask(c, 'GET', `${C}passed`)) === '1');
+      await ask(a, 'SET', `${A}kept`, 1);
+    } finally {
+      b.resume();
+    }
+    const [replies, own] = [steps.map(([, reply]) => reply).join(''), dropped(`${A}kept`)];
+    await waitFor(() => received.length >= replies.length + own.length);
+    expect(received.replace(own, '').replace(long, 'long')).toBe(replies.replace(long, 'long'));
+    expect(received.indexOf(own)).toBeGreaterThanOrEqual(received.indexOf('+OK'));
+
+    // Replies take another way if all requests are for one group.
+    for (const some of [...steps.map((step) => [step]), steps.slice(3, 6)]) {
+      if (some[0] === steps[1]) continue;
+      const expected = some.map(([, reply]) => reply).join('');
+      received = '';
+      socket.write(Buffer.concat(some.map(([words]) => request(...words))));
+      await waitFor(() => received.length >= expected.length);
+      expect(received.replace(long, 'long')).toBe(expected.replace(long, 'long'));
+    }
+  });
+
   test('is told not to cache what another group has answered', async () => {
     const socket = connect(a.ports.client, '127.0.0.1');
     onTestFinished(() => void socket.destroy());

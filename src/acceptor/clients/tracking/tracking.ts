@@ -28,7 +28,7 @@ const PUSH_HEAD = `>2\r\n${bulk('invalidate')}`;
 const MESSAGE_HEAD = `*3\r\n${bulk('message')}${bulk('__redis__:invalidate')}`;
 
 /** Encodes an invalidation as latin1: a push in RESP3, and in RESP2 a pub/sub message for a redirect target. */
-function invalidationText(keys: Keys, isResp3: boolean): string {
+export function invalidationText(keys: Keys, isResp3: boolean): string {
   const head = isResp3 ? PUSH_HEAD : MESSAGE_HEAD;
   const none = isResp3 ? '_\r\n' : '$-1\r\n';
   const list = keys === null ? none : `*${keys.length}\r\n${keys.map(bulk).join('')}`;

@@ -76,8 +76,17 @@ export class Bundle implements Forwarded {
 
   rewind(): string {
     this.#begun = undefined;
-    const entry = BUNDLE_ENTRIES + (this.answered === 0 ? this.count : this.answered) * BUNDLE_ENTRY;
-    return this.#text.slice(this.answered === 0 ? entry : wordAt(this.#text, entry - 4));
+    return this.#text.slice(this.#startOf(this.answered));
+  }
+
+  /** The first request that has no reply yet. */
+  protected nextRequest(): string {
+    return this.#text.slice(this.#startOf(this.answered), this.#startOf(this.answered + 1));
+  }
+
+  #startOf(request: number): number {
+    const entry = BUNDLE_ENTRIES + (request === 0 ? this.count : request) * BUNDLE_ENTRY;
+    return request === 0 ? entry : wordAt(this.#text, entry - 4);
   }
 
   take(piece: Buffer): void {

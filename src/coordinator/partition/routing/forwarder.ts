@@ -9,10 +9,11 @@
  * `deliverRemote` in acceptor/turn/dispatcher.ts to the connection.
  */
 
+import type { TrackingState } from '../../../acceptor/clients/tracking-state.js';
 import { type Connection, memcachedError } from '../../../acceptor/connection/connection.js';
 import type { Exchange, Part } from '../../../acceptor/connection/exchange.js';
-import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { Forwarding } from '../../../acceptor/turn/forwarding.js';
+import { CONN_SCREENED } from '../../../engine/layout/connection.js';
 import { SHARDS_MAX } from '../../../engine/layout/placement.js';
 import { BUNDLE_COUNT, BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_FORWARD_LIMIT } from '../../../engine/layout/routes.js';
 import { bufferOver } from '../../../shards/wasm/buffer-over.js';
@@ -22,6 +23,8 @@ import { GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
 import { encodeBundle, errorAmidValues, MARK_CONTINUES, trimReply } from './memcached-requests.js';
 import type { Relays } from './relays.js';
 import type { RouteTable } from './route-table.js';
+import type { ForwardingParts } from './single-forwarder.js';
+import { TrackedBundle, TrackedWholeBundle } from './tracked-bundle.js';
 import { WholeBundle } from './whole-bundle.js';
 
 const NOTHING = Buffer.alloc(0);
@@ -65,13 +68,13 @@ const IN_FLIGHT_REPLY_BYTES = 4 * 1024 ** 2;
 const BUFFERED_MAX = 1024 ** 3;
 
 export class Forwarder implements Forwarding, BundleHost {
-  readonly #server: RequestParts;
+  readonly #server: ForwardingParts;
   readonly #table: RouteTable;
   readonly #relays: Relays;
   /** The acceptor's memory. */
   readonly #memory: Buffer;
 
-  constructor(server: RequestParts, table: RouteTable, relays: Relays) {
+  constructor(server: ForwardingParts, table: RouteTable, relays: Relays) {
     this.#server = server;
     this.#table = table;
     this.#relays = relays;
@@ -79,9 +82,20 @@ export class Forwarder implements Forwarding, BundleHost {
     this.#memory = bufferOver(bytes);
   }
 
-  prepare({ forwardLimit, forwarded }: Connection): void {
+  prepare(connection: Connection): void {
+    const { engine, records } = this.#server.acceptor;
     const at = (this.#table.address + ROUTES_FORWARD_LIMIT) >>> 2;
-    this.#server.acceptor.engine.unsigned[at] = Math.max(forwardLimit - forwarded, 1);
+    engine.unsigned[at] = Math.max(connection.forwardLimit - connection.forwarded, 1);
+    const tracking = this.#trackingOf(connection);
+    if (tracking === undefined || connection.hops !== 0) return;
+    // A bundle cannot send invalidations to another client. And those of the client's own write would wait for the
+    // bundle, and so trail the write's reply.
+    records.setFlag(connection, CONN_SCREENED, tracking.redirect !== 0 || connection.isInLog);
+  }
+
+  #trackingOf(connection: Connection): TrackingState | undefined {
+    const { tracking, clients } = this.#server;
+    return tracking.clients === 0 ? undefined : clients.find(connection)?.tracking;
   }
 
   take(connection: Connection): number {
@@ -107,6 +121,8 @@ export class Forwarder implements Forwarding, BundleHost {
     if (!connection.isMemcached) {
       const isWhole = engine.unsigned[(start + BUNDLE_COUNT) >>> 2] === engine.exports.replyCount();
       const text = this.#memory.toString('latin1', start, end);
+      if (this.#trackingOf(connection) !== undefined && records.protocol(connection) === 3)
+        return new (isWhole ? TrackedWholeBundle : TrackedBundle)(this, connection, exchange, source, text);
       return new (isWhole ? WholeBundle : Bundle)(this, connection, exchange, source, text);
     }
     const text = encodeBundle(this.#memory.subarray(start, end)).toString('latin1');
