@@ -24,7 +24,8 @@ async function setUp(dispatch: 'direct' | 'ring') {
   const keys = stack.keyOfEach() as [string, string];
   await stack.ask('MSET', keys[0], 'x', keys[1], 'x');
   const lane = new LaneMemory(reserveLane());
-  lane.setFresh(monotonicMs(), HOUR_MS);
+  // Short slices have a clock of their own, so a pause of this thread would look like a suspend of the machine.
+  lane.isFresh = () => true;
   const unused = (): never => expect.unreachable();
   dispatcher.log = new LogLane({
     stringMax: () => 0,
