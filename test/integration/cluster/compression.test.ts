@@ -30,9 +30,9 @@ async function expectAll(client: RawClient): Promise<void> {
   expect(wrong).toEqual([]);
 }
 
-async function expectWithinLimit(client: RawClient, limit = LIMIT): Promise<void> {
+async function expectWithinLimit(client: RawClient, limit = LIMIT, peak = 1.25 * LIMIT): Promise<void> {
   await expectAll(client);
-  expect(await info(client, 'used_memory_peak')).toBeLessThan(1.25 * LIMIT);
+  expect(await info(client, 'used_memory_peak')).toBeLessThan(peak);
   expect(await info(client, 'used_memory')).toBeLessThan(limit);
 }
 
@@ -72,7 +72,8 @@ it('after a restart from a snapshot, also one that has forgotten the policy, and
   for (const change of [{ shards: 3 }, { maxmemoryPolicy: 'noeviction' }] as const) {
     const again = await start({ ...options, ...change });
     // Without eviction, a load may end within its overdraft: 1 MiB for each shard, and a sixteenth.
-    await expectWithinLimit(again.client, 'shards' in change ? LIMIT : 1.25 * LIMIT);
+    // With three shards that is 1.27 times the limit, and the peak includes working memory too.
+    await expectWithinLimit(again.client, 'shards' in change ? LIMIT : 1.25 * LIMIT, 1.5 * LIMIT);
     await again.server.close();
   }
   const other = await start({ ...options, appendonly: true, dir: newDirectory() });
