@@ -15,7 +15,7 @@ import { spreadOf } from '../../support/statistics.js';
 import { judge, shareOf, type Target, targetTable } from '../../support/targets.js';
 import type { Options } from '../options.js';
 import { commandsOf, evictionsOf, keysOf, lookUp, MEMCACHED, MIB, settleLog } from './caches.js';
-import { calibrate, residentMebibytes } from './calibrate.js';
+import { type Calibrated, calibrate, refill } from './calibrate.js';
 import { PACKAGES, writePackageTexts } from './package-texts.js';
 
 /** Seconds at the start of a slice, in which the generator's new thread compiles its code. */
@@ -51,10 +51,7 @@ interface Slice {
   readonly resident: number | undefined;
 }
 
-interface Cache {
-  readonly server: RunningServer;
-  /** In MiB. */
-  readonly limit: number;
+interface Cache extends Calibrated {
   readonly slices: Slice[];
 }
 
@@ -103,19 +100,10 @@ function caveatsOf({ server: { name }, slices }: Cache): string[] {
 }
 
 async function takeTurns(servers: readonly RunningServer[], options: Options): Promise<Cache[]> {
-  const caches: Cache[] = [];
-  let wanted = options.resident;
-  for (const server of servers) {
-    const limit = await calibrate(server, options, wanted);
-    const resident = Math.round(residentMebibytes(server));
-    // ringshard is first. If a snapshot has taken it beyond the mark, the peers get as much.
-    if (server.name === OURS) wanted = Math.max(wanted, resident);
-    await settleLog(server, options);
-    printProgress(`${server.name} is warm: ${resident} MiB resident with a limit of ${limit} MiB\n`);
-    caches.push({ server, limit, slices: [] });
-  }
+  const caches = (await calibrate(servers, options)).map((cache): Cache => ({ ...cache, slices: [] }));
   for (let turn = 0; turn < options.slices; turn++) {
     for (const { server, slices } of rotated(caches, turn)) {
+      await refill(server, options, turn);
       const slice = await measureSlice(server, options, turn);
       slices.push(slice);
       const tails = slice.result.series.map(({ p99 }) => formatNumber(p99 / 1000));
