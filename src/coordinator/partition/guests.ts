@@ -1,12 +1,14 @@
 /** A server's view of the guests in its process (docs/internals/partitioning.md). lifecycle/guests provides it. */
 
 import type { Connection } from '../../acceptor/connection/connection.js';
+import type { MissCurve } from '../../acceptor/stats/miss-curve.js';
 import type { GroupId } from './protocol/map.js';
 
 export interface GuestSummary {
   readonly group: GroupId;
   readonly role: string;
   readonly usedBytes: number;
+  readonly missCurve: MissCurve;
 }
 
 export interface Guests {

@@ -183,9 +183,10 @@ function addDatabaseMemory(text: MetricsText, server: InfoParts): void {
   }
 }
 
-/** Of this node alone, so that the sum over all nodes is the cluster's. */
-function addMissCurve(text: MetricsText, { missCurve }: StatsParts): void {
-  const { lookups, causes, points } = estimateMisses([missCurve.counts]);
+/** Of this node and its guests, so that the sum over all nodes is the cluster's. */
+function addMissCurve(text: MetricsText, server: StatsParts & ClusterParts): void {
+  const counts = [server, ...server.groups.guests.list()].map(({ missCurve }) => missCurve.counts);
+  const { lookups, causes, points } = estimateMisses(counts);
   text.add('gauge', 'ringshard_curve_lookups', 'Look-ups in the last hour', lookups);
   for (const [cause, misses] of Object.entries(causes))
     text.add('gauge', 'ringshard_curve_misses_by_cause', 'Their misses by cause, estimated', misses, { cause });

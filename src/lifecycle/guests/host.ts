@@ -199,6 +199,7 @@ export class Host implements Guests {
       group,
       role: parts.cluster.status?.role ?? 'learner',
       usedBytes: parts.counters.usedBytes,
+      missCurve: parts.missCurve,
     }));
   }
 

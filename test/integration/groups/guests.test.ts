@@ -170,6 +170,17 @@ it('a guest leads while a node is down, and its host is the master of both group
   expect(sizes.reduce((sum, size) => sum + size)).toBe(keys.length);
 });
 
+it("the look-ups of a guest that leads are part of its host's curve of misses", async () => {
+  const home = homeOf(await statusOf(a), d);
+  const host = nodeNamed(leaderOf(home)?.name);
+  const metrics = async () => (await fetch(`http://127.0.0.1:${host.ports.http}/metrics`)).text();
+  const key = `${tagIn(home.bins[0] as number)}absent`;
+  await ask(host, 'GET', key);
+  await ask(host, 'CONFIG', 'RESETSTAT');
+  await ask(host, 'MGET', key, key, key);
+  expect(/^ringshard_curve_lookups (\d+)/m.exec(await metrics())?.[1]).toBe('3');
+});
+
 it('a node that has lost its disk fetches all its groups, and takes the lead back', async () => {
   rmSync(d.directory, { recursive: true });
   await whileWriting(async () => {

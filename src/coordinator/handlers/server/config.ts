@@ -12,9 +12,10 @@ import { bytesOfText, ConfigError, isDiskless } from '../../../config/index.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import { limitOptions, SYNTAX_ERROR } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
+import type { ClusterParts } from '../../topology/parts.js';
 import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 
-type Parts = Environment & SchedulingParts & ClientParts & StatsParts & ScriptParts & PersistenceParts;
+type Parts = Environment & SchedulingParts & ClientParts & StatsParts & ScriptParts & PersistenceParts & ClusterParts;
 
 function* get({ server, words }: CommandContext<Parts>): Steps<Answer> {
   // List each option once, in the spelling that the client used first.
@@ -60,7 +61,7 @@ function resetstat({ server }: CommandContext<Parts>): Answer {
   server.stats.reset();
   server.counters.reset();
   server.sampler.reset();
-  server.missCurve.reset();
+  for (const { missCurve } of [server, ...server.groups.guests.list()]) missCurve.reset();
   server.access.log.totals.clear();
   server.scripts.cache.evictions = 0;
   return OK;
