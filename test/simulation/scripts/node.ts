@@ -89,6 +89,9 @@ export class SimulatedNode {
 
   restart(losesPower: boolean): void {
     this.disk = losesPower ? this.disk.crash() : this.disk.kill();
+    // The old acceptor lives on in this process. Its dry runs would poll for the old consensus thread for ever.
+    this.log.lane.proposals.hasUnsettled = () => false;
+    this.stack.parts.units.submit = () => {};
     this.#start();
   }
 
