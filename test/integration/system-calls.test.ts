@@ -7,6 +7,8 @@ import { useServers } from '../support/servers.js';
 
 const servers = useServers();
 const REQUESTS = 101;
+/** `npm run test:io-threads` would give the client to an I/O thread, which adds a wake-up in each direction. */
+const ON_MAIN_THREAD = { 'io-threads': 1 };
 
 function callsOf(pid: number): { readonly reads: number; readonly writes: number } {
   const text = readFileSync(`/proc/${pid}/io`, 'latin1');
@@ -30,7 +32,7 @@ async function callsPer(pid: number, request: () => Promise<unknown>): Promise<R
 
 describe.runIf(existsSync('/proc/self/io'))('a client that waits for each reply', () => {
   it('costs one read and one write for a GET, and one write for a SET of any size', async () => {
-    const server = await servers.start();
+    const server = await servers.start(ON_MAIN_THREAD);
     const client = await servers.open(server);
     for (const bytes of [64, 16 * 1024, 64 * 1024, 256 * 1024]) {
       const value = 'v'.repeat(bytes);
@@ -48,7 +50,7 @@ describe.runIf(existsSync('/proc/self/io'))('a client that waits for each reply'
     // After a slow write the log is left to the consensus thread for a while, hence the polling.
     const dir = mkdtempSync(join(tmpdir(), 'ringshard-calls-'));
     servers.later(() => rmSync(dir, { recursive: true }));
-    const server = await servers.start({ dir, appendonly: 'yes', maxmemory: '64mb' });
+    const server = await servers.start({ ...ON_MAIN_THREAD, dir, appendonly: 'yes', maxmemory: '64mb' });
     const client = await servers.open(server);
     for (const bytes of [64, 16 * 1024, 100 * 1024]) {
       const value = 'v'.repeat(bytes);
