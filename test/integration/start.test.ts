@@ -20,7 +20,7 @@ function lines(text: string): string[] {
 
 describe('start', () => {
   it('logs one ready line and serves', async () => {
-    const server = await servers.start({ shards: 2, maxmemory: '64mb' });
+    const server = await servers.start({ dir: folder(), shards: 2, maxmemory: '64mb' });
     expect(lines(server.output)).toHaveLength(1);
     expect(server.output).toMatch(/Ready to accept connections: .*2 shards.*maxmemory 64mb .*redis-cli -p \d+/);
     expect(await (await servers.open(server)).call('PING')).toBe('PONG');
