@@ -22,7 +22,7 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/consensus', 'driver'),
   ...filesIn(
     'unit/engine',
-    'database-memory deleted-memory many-keys many-keys-amid-others memory memory-limit scan shared-budget tags tag-tracking',
+    'database-memory deleted-memory eviction-sizes many-keys many-keys-amid-others memory memory-limit scan shared-budget tags tag-tracking',
   ),
   ...filesIn('unit/engine/bloom', 'commands payloads'),
   ...filesIn('unit/engine/dict', 'memory model versions'),

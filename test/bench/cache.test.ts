@@ -157,7 +157,7 @@ describe('bench:cache', () => {
     expect(misses['ringshard-text']).toBeLessThan(misses.ringshard as number);
   });
 
-  it('compares all policies on the traces asked for', { timeout: LIMIT_MS }, async () => {
+  it.runIf(IS_THOROUGH)('compares all policies on the traces asked for', { timeout: LIMIT_MS }, async () => {
     const { stdout, json } = await runBench<JsonReport>('cache', ['--smoke', '--only', 'Zipf 0.8,loop of 1.1']);
     expect(json.comparisons.map(({ trace }) => trace)).toEqual(['Zipf 0.8', 'loop of 1.1 x items']);
     const installed = ['redis', 'valkey'].filter((name) => `${name}-server` in json.machine.peers);

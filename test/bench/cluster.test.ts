@@ -32,24 +32,29 @@ it('fields of protocol buffers are written and read', () => {
   expect(() => message(Buffer.from([0x20, 0x80]))).toThrow(/cut short/);
 });
 
-it('bench:cluster --storage measures a full cache in memory', { timeout: LIMIT_MS }, async () => {
+it.runIf(IS_THOROUGH)('bench:cluster --storage measures a full cache in memory', { timeout: LIMIT_MS }, async () => {
   const { json } = await runBench('cluster', ['--smoke', '--storage', '--cases', 'memory-3']);
   for (const id of ['lookups/p99', 'SET-p1/per-second'])
     expect(sampled(json, `memory-3/${id}`).ringshard).toBeGreaterThan(0);
 });
 
-it('bench:cluster --replicated measures writes, their floor, and reads at a follower', {
-  timeout: LIMIT_MS,
-}, async () => {
-  const cases = ['--cases', 'SET-p1,WAIT,GET-c1,far-reads,idle-1'];
-  const { json } = await runBench('cluster', ['--smoke', '--replicated', ...cases]);
-  const measured = (id: string) => Object.entries(sampled(json, id)).flatMap(([name, value]) => (value ? [name] : []));
-  const servers = 'redis-server' in json.machine.peers ? ['redis', 'ringshard'] : ['ringshard'];
-  expect(measured('replicated/SET-p1/per-second').sort()).toEqual(['floor', ...servers]);
-  for (const name of ['WAIT-p1', 'GET-c1']) expect(measured(`replicated/${name}/per-second`).sort()).toEqual(servers);
-  expect(measured('far-reads')).toEqual(['leader', 'follower']);
-  expect(sampled(json, 'idle-1').ringshard).toBeGreaterThan(0);
-});
+it.runIf(IS_THOROUGH)(
+  'bench:cluster --replicated measures writes, their floor, and reads at a follower',
+  {
+    timeout: LIMIT_MS,
+  },
+  async () => {
+    const cases = ['--cases', 'SET-p1,WAIT,GET-c1,far-reads,idle-1'];
+    const { json } = await runBench('cluster', ['--smoke', '--replicated', ...cases]);
+    const measured = (id: string) =>
+      Object.entries(sampled(json, id)).flatMap(([name, value]) => (value ? [name] : []));
+    const servers = 'redis-server' in json.machine.peers ? ['redis', 'ringshard'] : ['ringshard'];
+    expect(measured('replicated/SET-p1/per-second').sort()).toEqual(['floor', ...servers]);
+    for (const name of ['WAIT-p1', 'GET-c1']) expect(measured(`replicated/${name}/per-second`).sort()).toEqual(servers);
+    expect(measured('far-reads')).toEqual(['leader', 'follower']);
+    expect(sampled(json, 'idle-1').ringshard).toBeGreaterThan(0);
+  },
+);
 
 it('bench:cluster --leaderless measures both databases', { timeout: LIMIT_MS }, async () => {
   const { json } = await runBench('paxos', ['--smoke', '--seconds', '0.05', '--warmup', '0.01']);

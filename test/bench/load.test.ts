@@ -2,10 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { OURS, THEIRS } from '../../bench/micro/load/speed.js';
 import { calculatedMs, type StallOutcome } from '../../bench/micro/load/stall.js';
+import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 describe('bench:micro --only load', () => {
-  it('measures speed and a stall', { timeout: LIMIT_MS }, async () => {
+  it.runIf(IS_THOROUGH)('measures speed and a stall', { timeout: LIMIT_MS }, async () => {
     const { stdout, json } = await runBench<{ stall?: StallOutcome }>('load', ['--smoke']);
     expect(json.failures).toEqual([]);
     const programs = 'redis-benchmark' in json.machine.peers ? [OURS, THEIRS] : [OURS];

@@ -158,7 +158,8 @@ describe.skipIf(!HAS_FRAMEWORKS)('a Next.js application', { timeout: NEXT_LIMIT_
     source.close().closeAllConnections();
   });
 
-  describe('with its own cache', () => {
+  // These check the expected answers, and run none of our code.
+  describe.runIf(IS_THOROUGH)('with its own cache', () => {
     beforeAll(async () => {
       await app.build({ ...env, SETUP: 'own', RELEASE: 'one' });
       b = a = await app.deploy(env);

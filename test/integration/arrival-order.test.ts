@@ -11,7 +11,7 @@ import { freePort } from '../support/free-port.js';
 import { type Mode, Racers, type Requests, send } from '../support/racers.js';
 import { Random } from '../support/random.js';
 import { request } from '../support/resp.js';
-import { SEED } from '../support/seed.js';
+import { ifThorough, SEED } from '../support/seed.js';
 import { LONG, UnitServer } from '../support/unit-server.js';
 import { waitFor } from '../support/wait.js';
 
@@ -44,9 +44,9 @@ const TAGS = [...'abcdefghijkl'];
 const MODES: Mode[] = [
   { shards: 1 },
   { shards: 4 },
-  { shards: 4, dispatch: 'ring' },
+  ...ifThorough<Mode>({ shards: 4, dispatch: 'ring' }),
   { shards: 1, appendonly: true },
-  { shards: 4, appendonly: true },
+  ...ifThorough({ shards: 4, appendonly: true }),
   { shards: 4, appendonly: true, dispatch: 'ring' },
   { shards: 4, appendonly: true, appendfsync: 'always' },
   { shards: 2, role: 'leader' },

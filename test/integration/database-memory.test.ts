@@ -7,6 +7,7 @@ import { afterAll, beforeEach, describe, expect, it, onTestFinished, vi } from '
 import { Cluster } from '../support/cluster/cluster.js';
 import { useEmbeddedServer } from '../support/embedded-server.js';
 import { plain, type RawClient, request } from '../support/raw-client.js';
+import { ifThorough } from '../support/seed.js';
 import { waitFor } from '../support/wait.js';
 
 const MIB = 1024 ** 2;
@@ -29,7 +30,7 @@ async function usedBy(client: RawClient, database: number): Promise<number> {
   return Number(new RegExp(`memory_db${database}:used=(\\d+)`).exec(info)?.[1]);
 }
 
-describe.each([{ shards: 1 }, { shards: 3 }, { shards: 2, appendonly: 'yes', appendfsync: 'no', dir }])(
+describe.each([...ifThorough({ shards: 1 }), { shards: 3 }, { shards: 2, appendonly: 'yes', appendfsync: 'no', dir }])(
   'with %j',
   (options) => {
     const { server, open } = useEmbeddedServer({

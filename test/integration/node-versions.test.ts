@@ -11,6 +11,7 @@ import { MAJORS, programOf } from '../../scripts/ci/node-versions.mjs';
 import { type Authority, makeAuthority, writeFiles } from '../support/certificates.js';
 import { freePort } from '../support/free-port.js';
 import { RawClient, request } from '../support/raw-client.js';
+import { IS_THOROUGH } from '../support/seed.js';
 import { runProgram } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
 import { TextClient } from '../support/text-client.js';
@@ -64,7 +65,10 @@ async function expectDone(node: string, ...args: readonly string[]): Promise<voi
   expect(code, `${args[0]}\n${output}${errors}`).toBe(0);
 }
 
-describe.each(VERSIONS)('Node.js %i', (_, node) => {
+// All other tests cover the running version.
+const OTHERS = VERSIONS.filter(([major]) => !process.version.startsWith(`v${major}.`));
+
+describe.each(IS_THOROUGH ? VERSIONS : OTHERS)('Node.js %i', (_, node) => {
   const isThere = existsSync(node);
   it.skipIf(!isThere)(isThere ? 'runs the server and the tools' : 'is not installed: npm run nodes', async () => {
     const dir = mkdtempSync(join(tmpdir(), 'ringshard-node-'));

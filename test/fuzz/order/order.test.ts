@@ -4,6 +4,7 @@ import { Proposals } from '../../../dist/acceptor/replication/proposals.js';
 import { EarlierWrites } from '../../../dist/acceptor/replication/reads/earlier-writes.js';
 import { ArrivalOrder } from '../../../dist/acceptor/turn/arrival-order.js';
 import { ScriptExecutor } from '../../../dist/coordinator/transactions/scripts/executor.js';
+import { sized } from '../../support/seed.js';
 import { MODES, playOrder } from './play.js';
 
 /** Only a hung run takes this long, even on a busy machine. */
@@ -14,7 +15,8 @@ afterEach(() => vi.restoreAllMocks());
 it.each(MODES.map((mode, seed) => ({ mode, seed })))(
   'requests take effect in their order of arrival with $mode',
   async ({ mode, seed }) => {
-    await playOrder({ what: 'order', seed, shards: 4, dispatch: 'auto', rounds: mode.role === undefined ? 150 : 60 });
+    const rounds = sized(mode.role === undefined ? 150 : 60);
+    await playOrder({ what: 'order', seed, shards: 4, dispatch: 'auto', rounds });
   },
   HANGING_MS,
 );

@@ -281,7 +281,7 @@ describe('three replicas', () => {
     });
   });
 
-  it.each(['kill', 'stop'] as const)(
+  it.each([...ifThorough('kill' as const), 'stop'] as const)(
     'with cluster clients whose master does not come back (%s)',
     LONG,
     async (fault) => {

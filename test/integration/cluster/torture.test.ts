@@ -1,12 +1,13 @@
 /** A short torture run with a fixed seed. Use `npm run torture` for longer runs. */
 import { expect, it } from 'vitest';
+import { ifThorough } from '../../support/seed.js';
 import { torture } from '../../torture/torture.js';
 
 const SEED = 20261121;
 
 const RUNS = [
   { what: 'one group with delay', nodes: 3, groups: 1, rounds: 2, roundTripMs: 4 },
-  { what: 'bins that move between groups', nodes: 1, groups: 3, rounds: 1 },
+  ...ifThorough({ what: 'bins that move between groups', nodes: 1, groups: 3, rounds: 1 }),
   { what: 'one node with scripts that fail', nodes: 1, groups: 1, rounds: 1, hasScripts: true },
 ];
 

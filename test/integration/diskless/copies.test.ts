@@ -10,6 +10,7 @@ import type { ClusterNode } from '../../support/cluster/node.js';
 import { infoField } from '../../support/diskless.js';
 import { ask } from '../../support/groups.js';
 import { plain, RawClient } from '../../support/raw-client.js';
+import { IS_THOROUGH } from '../../support/seed.js';
 import { waitFor } from '../../support/wait.js';
 import { distinctAt, fill, LONG, makeCluster, runAll, startCluster, type Three, timesForgotten } from './support.js';
 
@@ -30,78 +31,86 @@ async function casIdAt({ ports }: ClusterNode): Promise<string | undefined> {
 }
 
 describe.each(['peers', 3] as const)('shape %s', (shape) => {
-  it('keeps all keys in a rolling restart under writes, and the nodes agree', LONG, async () => {
-    const cluster = await startCluster(3, shape, OPTIONS);
-    const [a] = cluster.nodes as Three;
-    await fill(a, VALUE);
-    await runAll(a, [
-      ['HSET', 'hash', 'f', '1'],
-      ['JSON.SET', 'json', '$', '[1]'],
-      ['BF.ADD', 'bloom', 'x'],
-      ['SET', 'brief', '1', 'EX', '9999'],
-    ]);
-    for (const node of cluster.nodes) {
-      await cluster.restart(node);
-      let isBack = false;
-      const back = cluster.ready().finally(() => {
-        isBack = true;
-      });
-      while (!isBack) await fill(cluster.others(node)[0] as ClusterNode, VALUE);
-      await back;
-    }
-    for (const node of cluster.nodes) {
-      expect(await distinctAt(node)).toEqual([VALUE]);
-      const reads = [
-        ['HGET', 'hash', 'f'],
-        ['JSON.GET', 'json'],
-        ['BF.EXISTS', 'bloom', 'x'],
-        ['PERSIST', 'nothing'],
-        ['EXISTS', 'brief'],
-      ];
-      expect(await runAll(node, reads)).toEqual(['1', '[1]', 1, 0, 1]);
-      expect([await timesForgotten(node), node.output.includes('data was loaded from another node')]).toEqual([
-        0,
-        true,
+  it.runIf(shape === 3 || IS_THOROUGH)(
+    'keeps all keys in a rolling restart under writes, and the nodes agree',
+    LONG,
+    async () => {
+      const cluster = await startCluster(3, shape, OPTIONS);
+      const [a] = cluster.nodes as Three;
+      await fill(a, VALUE);
+      await runAll(a, [
+        ['HSET', 'hash', 'f', '1'],
+        ['JSON.SET', 'json', '$', '[1]'],
+        ['BF.ADD', 'bloom', 'x'],
+        ['SET', 'brief', '1', 'EX', '9999'],
       ]);
-    }
-    const leader = await cluster.leader();
-    const { commit = 0 } = (await leader.raftInfo()) ?? {};
-    await waitFor(async () => {
-      await ask(leader, 'INCR', 'progress');
-      return Number(await infoField(leader, 'raft', 'raft_agreed_index')) > commit;
-    }, LONG.timeout);
-    expect(await infoField(leader, 'raft', 'raft_mismatches')).toBe('0');
-  });
+      for (const node of cluster.nodes) {
+        await cluster.restart(node);
+        let isBack = false;
+        const back = cluster.ready().finally(() => {
+          isBack = true;
+        });
+        while (!isBack) await fill(cluster.others(node)[0] as ClusterNode, VALUE);
+        await back;
+      }
+      for (const node of cluster.nodes) {
+        expect(await distinctAt(node)).toEqual([VALUE]);
+        const reads = [
+          ['HGET', 'hash', 'f'],
+          ['JSON.GET', 'json'],
+          ['BF.EXISTS', 'bloom', 'x'],
+          ['PERSIST', 'nothing'],
+          ['EXISTS', 'brief'],
+        ];
+        expect(await runAll(node, reads)).toEqual(['1', '[1]', 1, 0, 1]);
+        expect([await timesForgotten(node), node.output.includes('data was loaded from another node')]).toEqual([
+          0,
+          true,
+        ]);
+      }
+      const leader = await cluster.leader();
+      const { commit = 0 } = (await leader.raftInfo()) ?? {};
+      await waitFor(async () => {
+        await ask(leader, 'INCR', 'progress');
+        return Number(await infoField(leader, 'raft', 'raft_agreed_index')) > commit;
+      }, LONG.timeout);
+      expect(await infoField(leader, 'raft', 'raft_mismatches')).toBe('0');
+    },
+  );
 
-  it('comes back empty after the loss of a majority, says so, and takes a backup', LONG, async () => {
-    const cluster = await startCluster(3, shape, OPTIONS);
-    const [a, b, c] = cluster.nodes as Three;
-    const backup = join(cluster.directory, 'backup');
-    const casId = await casIdAt(a);
-    const lease = async () => String((await runAll(a, [['CACHE.LEASE', 'leased', '600000']])).flat().at(-1));
-    const token = await lease();
-    await fill(a, 'old');
-    await run('backup', urlOf(b), backup);
-    const tracker = await RawClient.open(a.ports.client);
-    await tracker.call('HELLO', '3');
-    await tracker.call('CLIENT', 'TRACKING', 'ON');
-    expect(await tracker.call('GET', 'key:1')).toBe('old');
-    await cluster.restart(b, c);
-    await waitFor(async () => (await timesForgotten(a).catch(() => 0)) === 1, LONG.timeout);
-    await cluster.ready();
-    expect(plain(await tracker.reply())).toEqual(['invalidate', null]);
-    tracker.close();
-    for (const node of cluster.nodes) expect(await distinctAt(node)).toEqual([null]);
-    expect(await casIdAt(a)).not.toBe(casId);
-    const fillWith = (given: string) => ['CACHE.SET', 'leased', 'value', 'LEASE', given];
-    expect(await runAll(a, [token, await lease()].map(fillWith))).toEqual([null, 'OK']);
-    expect(a.output).toContain('keys are forgotten');
-    expect(await (await fetch(`http://127.0.0.1:${a.ports.http}/metrics`)).text()).toMatch(
-      /^ringshard_cluster_forgotten_total 1$/m,
-    );
-    await run('restore', backup, '--url', urlOf(c), '--replace');
-    expect(await distinctAt(a)).toEqual(['old']);
-  });
+  it.runIf(shape === 'peers' || IS_THOROUGH)(
+    'comes back empty after the loss of a majority, says so, and takes a backup',
+    LONG,
+    async () => {
+      const cluster = await startCluster(3, shape, OPTIONS);
+      const [a, b, c] = cluster.nodes as Three;
+      const backup = join(cluster.directory, 'backup');
+      const casId = await casIdAt(a);
+      const lease = async () => String((await runAll(a, [['CACHE.LEASE', 'leased', '600000']])).flat().at(-1));
+      const token = await lease();
+      await fill(a, 'old');
+      await run('backup', urlOf(b), backup);
+      const tracker = await RawClient.open(a.ports.client);
+      await tracker.call('HELLO', '3');
+      await tracker.call('CLIENT', 'TRACKING', 'ON');
+      expect(await tracker.call('GET', 'key:1')).toBe('old');
+      await cluster.restart(b, c);
+      await waitFor(async () => (await timesForgotten(a).catch(() => 0)) === 1, LONG.timeout);
+      await cluster.ready();
+      expect(plain(await tracker.reply())).toEqual(['invalidate', null]);
+      tracker.close();
+      for (const node of cluster.nodes) expect(await distinctAt(node)).toEqual([null]);
+      expect(await casIdAt(a)).not.toBe(casId);
+      const fillWith = (given: string) => ['CACHE.SET', 'leased', 'value', 'LEASE', given];
+      expect(await runAll(a, [token, await lease()].map(fillWith))).toEqual([null, 'OK']);
+      expect(a.output).toContain('keys are forgotten');
+      expect(await (await fetch(`http://127.0.0.1:${a.ports.http}/metrics`)).text()).toMatch(
+        /^ringshard_cluster_forgotten_total 1$/m,
+      );
+      await run('restore', backup, '--url', urlOf(c), '--replace');
+      expect(await distinctAt(a)).toEqual(['old']);
+    },
+  );
 });
 
 it('keeps the first log of a node that has waited long for the others', LONG, async () => {

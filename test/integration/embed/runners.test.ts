@@ -6,7 +6,7 @@ import { useDecoy } from '../../support/decoy.js';
 import { pathOf } from '../../support/frameworks.js';
 import { usePackedProject } from '../../support/packed-project.js';
 import { BUN } from '../../support/runtimes.js';
-import { ifThorough } from '../../support/seed.js';
+import { IS_THOROUGH, ifThorough } from '../../support/seed.js';
 
 const { env, folder, link, run, write } = usePackedProject();
 const takeConnections = useDecoy(env);
@@ -191,7 +191,9 @@ describe('Vitest', () => {
   });
 
   describe.each([[4, 'vitest'], ...(hasMore ? [[3, `${MORE}/vitest`]] : [])])('%i', (version, source) => {
-    it.each(['stack', 'parallel'])('resets before fixtures and hooks, in the order %s', (hooks) => {
+    const orders = version === 4 ? ['stack', 'parallel'] : ['stack', ...ifThorough('parallel')];
+
+    it.each(orders)('resets before fixtures and hooks, in the order %s', (hooks) => {
       const text = `${REQUIRE}${HEAD}
         import { server } from 'ringshard/vitest';
         import * as vitest from 'vitest';
@@ -253,7 +255,7 @@ describe.each([[30, pathOf('node_modules')], ...(hasMore ? [[29, MORE]] : [])])(
     expect(jest({ testEnvironment: `${MORE}/jest-environment-jsdom`, setupFilesAfterEnv })).toBe(5);
   });
 
-  it('passes a server on to the next file only if nothing has used it', () => {
+  it.runIf(version === 30 || IS_THOROUGH)('passes a server on to the next file only if nothing has used it', () => {
     const steps = [
       '',
       "assert(isSame); await new (require('ioredis'))(process.env.REDIS_URL).config('SET', 'timeout', 9)",

@@ -6,6 +6,7 @@ import { useDecoy } from '../../support/decoy.js';
 import { pathOf } from '../../support/frameworks.js';
 import { usePackedProject } from '../../support/packed-project.js';
 import { BUN } from '../../support/runtimes.js';
+import { IS_THOROUGH } from '../../support/seed.js';
 
 const { env, folder, link, write } = usePackedProject();
 const takeConnections = useDecoy(env);
@@ -60,7 +61,8 @@ function saidIn({ name, from, command }: Runner, tests: string, variables: objec
 
 const startingWith = (...starts: string[]) => starts.map((start) => expect.stringMatching(new RegExp(`^${start}`)));
 
-describe.each(RUNNERS)('$name', (runner) => {
+// runners.test.ts always tests the set-up modules of Mocha and Bun.
+describe.each(RUNNERS.filter(({ name }) => IS_THOROUGH || !['mocha', 'bun'].includes(name)))('$name', (runner) => {
   it.skipIf(!runner.isInstalled)('names each surprise once, without a password, a warning or the console', () => {
     const tests = `
       const early = new Redis('named.invalid');

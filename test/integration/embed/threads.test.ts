@@ -10,6 +10,7 @@ import { createServer } from '../../../dist/library/embed/create-server.js';
 // @ts-expect-error scripts are plain JavaScript
 import { programOf } from '../../../scripts/ci/node-versions.mjs';
 import { BUN } from '../../support/runtimes.js';
+import { IS_THOROUGH } from '../../support/seed.js';
 
 /** Bun takes long to start 62 servers. */
 const HANGING_MS = 300_000;
@@ -31,7 +32,7 @@ it('lightly used servers start no thread', async () => {
   expect(await run([process.execPath, fixture('many-servers.mjs')])).toBe('done\n');
 });
 
-it.skipIf(!BUN.isInstalled)('Bun has room for many servers', { timeout: HANGING_MS }, async () => {
+it.runIf(IS_THOROUGH && BUN.isInstalled)('Bun has room for many servers', { timeout: HANGING_MS }, async () => {
   expect(await run([...BUN.command, fixture('many-servers.mjs')])).toBe('done\n');
 });
 

@@ -2,6 +2,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { MIB } from '../../../src/engine/layout/memory.js';
 import { plain, type RawClient, request, type Word } from '../../support/raw-client.js';
+import { ifThorough } from '../../support/seed.js';
 import { LONG, UnitServer } from '../../support/unit-server.js';
 import { waitFor } from '../../support/wait.js';
 
@@ -15,7 +16,7 @@ const exec = async (client: RawClient, ...requests: Word[][]) =>
 const script = (source: string, ...args: Word[]): Word[] => ['EVAL', source, 0, ...args];
 const WRITE = "redis.call('INCR', 'runs') ";
 
-describe.each(['everysec', 'always'] as const)('appendfsync %s', (appendfsync) => {
+describe.each(['everysec', ...ifThorough('always' as const)] as const)('appendfsync %s', (appendfsync) => {
   async function start(options: Parameters<typeof UnitServer.start>[0] = {}) {
     const s = await UnitServer.start({
       shards: 2,

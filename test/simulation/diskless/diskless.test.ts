@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { SEED, sized } from '../../support/seed.js';
 import { DISKLESS_CANARIES, DisklessFailure, playDiskless } from './play.js';
 
-const RUNS = sized(60);
+const RUNS = sized(90);
 /** More than any canary needs. */
 const CANARY_SEEDS = 300;
 const TIMEOUT_MS = 600_000;

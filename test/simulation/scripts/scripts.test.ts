@@ -3,7 +3,7 @@ import { sized } from '../../support/seed.js';
 import { SCRIPT_CANARIES } from './canaries.js';
 import { playScripts } from './play.js';
 
-const SEEDS = sized(8);
+const SEEDS = sized(12);
 /** More than any canary needs. */
 const CANARY_SEEDS = 24;
 

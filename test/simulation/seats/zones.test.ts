@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { drainRefusal } from '../../../src/coordinator/partition/plan/drain.js';
 import { binsOf, liveGroups } from '../../../src/coordinator/partition/protocol/map.js';
 import { Random } from '../../support/random.js';
+import { IS_THOROUGH } from '../../support/seed.js';
 import { peakBytes, SEEDS, settle, textOf } from './settle.js';
 import { MAXMEMORY, World } from './world.js';
 
@@ -115,7 +116,7 @@ it('spreads many nodes that start at once, though they hear of each other late',
   expectSpread(world);
 });
 
-it('spreads a hundred nodes', { timeout: 600_000 }, () => {
+it.runIf(IS_THOROUGH)('spreads a hundred nodes', { timeout: 600_000 }, () => {
   const world = started(new Random(1), 'ABCABC');
   for (let i = 0; world.names.size < 100; i++) world.join('ABC'[i % 3]);
   settle(world);

@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { estimateMisses, type MissEstimate } from '../../../src/acceptor/stats/miss-curve.js';
 import { Random } from '../../support/random.js';
 import type { Arg } from '../../support/resp.js';
+import { ifThorough } from '../../support/seed.js';
 import { Stack } from '../../support/stack.js';
 import { housekeep } from '../../support/values.js';
 
@@ -34,10 +35,7 @@ async function run(megabytes: number, shards: number, bytes: number): Promise<Mi
   return estimateOf(stack);
 }
 
-it.each([
-  ['a sample on one shard', 1, 4000, 12],
-  ['the samples of two shards', 2, 4000, 16],
-])(
+it.each([...ifThorough(['a sample on one shard', 1, 4000, 12]), ['the samples of two shards', 2, 4000, 16]])(
   'estimates the misses of half and twice the memory from %s',
   async (_, shards, bytes, megabytes) => {
     const [half, own, twice] = [

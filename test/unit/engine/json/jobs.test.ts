@@ -6,6 +6,7 @@ import { ownDocument, redisDocument } from '../../../support/json-payloads.js';
 import { inTinySteps, UNSLICED, withSlices } from '../../../support/json-slices.js';
 import { Random } from '../../../support/random.js';
 import { type Arg, request } from '../../../support/resp.js';
+import { ifThorough } from '../../../support/seed.js';
 import { runShortSlices } from '../../../support/short-slices.js';
 import { Stack, type StackOptions } from '../../../support/stack.js';
 import type { TestClient } from '../../../support/test-client.js';
@@ -88,7 +89,7 @@ async function bytesWhenEmpty(stack: Stack): Promise<number[]> {
   return stack.shards.map(({ exports }) => exports.usedBytes());
 }
 
-describe.each([1, 3])('on %i shards', (shards) => {
+describe.each([...ifThorough(1), 3])('on %i shards', (shards) => {
   const stack = new Stack({ shards, dispatch: 'ring' });
   const unsliced = withSlices(new Stack(), UNSLICED, UNSLICED);
 

@@ -1,6 +1,7 @@
 /** When the requests of an open loop are due. */
 import { describe, expect, it } from 'vitest';
 import type { Phase } from '../../../../../src/cli/load/plan/plan.js';
+import { sized } from '../../../../support/seed.js';
 import { Harness } from './harness.js';
 import { chiSquare, criticalChi, kolmogorov } from './statistics.js';
 
@@ -129,7 +130,7 @@ describe('constant arrivals', () => {
   });
 
   it('have finite times however phases are rounded', () => {
-    for (let i = 1; i < 200; i++) {
+    for (let i = 1; i < sized(200); i++) {
       const odd = steady(i * 0.7, 0.1 + i / 7);
       const times = arrivalsOf(scheduleOf([odd, { from: 0, to: i, seconds: i / 3 }], { threads: 3 }, i % 3), 300);
       if (!times.every((time) => time >= 0)) expect.fail(`phases of ${i}`);
