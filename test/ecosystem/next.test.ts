@@ -158,7 +158,7 @@ describe.skipIf(!HAS_FRAMEWORKS)('a Next.js application', { timeout: NEXT_LIMIT_
     source.close().closeAllConnections();
   });
 
-  // These check the expected answers, and run none of our code.
+  // This run only confirms that the expected answers are those of Next.js itself.
   describe.runIf(IS_THOROUGH)('with its own cache', () => {
     beforeAll(async () => {
       await app.build({ ...env, SETUP: 'own', RELEASE: 'one' });

@@ -6,7 +6,7 @@ import { useDecoy } from '../../support/decoy.js';
 import { pathOf } from '../../support/frameworks.js';
 import { usePackedProject } from '../../support/packed-project.js';
 import { BUN } from '../../support/runtimes.js';
-import { IS_THOROUGH } from '../../support/seed.js';
+import { ifThorough } from '../../support/seed.js';
 
 const { env, folder, link, write } = usePackedProject();
 const takeConnections = useDecoy(env);
@@ -17,13 +17,20 @@ const RUNNERS = [
   { name: 'node-test', from: 'node:test', command: node('--import ringshard/node-test --test'), isInstalled: true },
   { name: 'vitest', from: 'vitest', command: node('node_modules/vitest/vitest.mjs run'), isInstalled: true },
   { name: 'jest', command: node('node_modules/jest/bin/jest.js --runInBand'), isInstalled: true },
-  { name: 'mocha', command: [...node(MOCHA), '-r', 'ringshard/mocha', '-t', '60000'], isInstalled: existsSync(MOCHA) },
-  {
-    name: 'bun',
-    from: 'bun:test',
-    command: [...BUN.command, 'test', '--preload', 'ringshard/bun', '--timeout=60000'],
-    isInstalled: BUN.isInstalled,
-  },
+  // runners.test.ts always tests the set-up modules of these.
+  ...ifThorough(
+    {
+      name: 'mocha',
+      command: [...node(MOCHA), '-r', 'ringshard/mocha', '-t', '60000'],
+      isInstalled: existsSync(MOCHA),
+    },
+    {
+      name: 'bun',
+      from: 'bun:test',
+      command: [...BUN.command, 'test', '--preload', 'ringshard/bun', '--timeout=60000'],
+      isInstalled: BUN.isInstalled,
+    },
+  ),
 ];
 type Runner = (typeof RUNNERS)[number];
 const [NODE_TEST] = RUNNERS as [Runner];
@@ -61,8 +68,7 @@ function saidIn({ name, from, command }: Runner, tests: string, variables: objec
 
 const startingWith = (...starts: string[]) => starts.map((start) => expect.stringMatching(new RegExp(`^${start}`)));
 
-// runners.test.ts always tests the set-up modules of Mocha and Bun.
-describe.each(RUNNERS.filter(({ name }) => IS_THOROUGH || !['mocha', 'bun'].includes(name)))('$name', (runner) => {
+describe.each(RUNNERS)('$name', (runner) => {
   it.skipIf(!runner.isInstalled)('names each surprise once, without a password, a warning or the console', () => {
     const tests = `
       const early = new Redis('named.invalid');
