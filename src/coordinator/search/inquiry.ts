@@ -27,7 +27,12 @@ export const REPEATED = 1;
 /** Also asks for statistics. An older release takes it for the first round. */
 export const SURVEY = 2;
 
+/** The time limit of a search without TIMEOUT. */
+export const TIMEOUT_MS = 10_000;
+
 export interface Inquiry {
+  /** The request says TIMEOUT 0. */
+  readonly isUnlimited?: boolean;
   readonly firstRound: Round;
   /** `share` is the fraction of all bins that one shard searches. */
   plan(round: Round, share: number): Plan;

@@ -7,7 +7,17 @@
 import { PROBES_MAX } from '../../engine/layout/search.js';
 import { type ByteString, type Definition, type Field, foldCase, shown, type VectorField } from './definition.js';
 import type { Probe, Query } from './plan.js';
-import { NAME, numberOf, QUERY_BYTES_MAX, Scanner, unescaped, WORD, WORDS, withoutEscapes } from './scanner.js';
+import {
+  NAME,
+  numberOf,
+  QUERY_BYTES_MAX,
+  type Readings,
+  readingsOf,
+  Scanner,
+  unescaped,
+  WORD,
+  WORDS,
+} from './scanner.js';
 import { circle, comparison, quoted, range, starred, tag, vector, WILDCARD, type Word } from './values.js';
 
 /** The shards evaluate a query recursively. */
@@ -67,6 +77,10 @@ export function joined(kind: 'and' | 'or', nodes: readonly Node[]): Node {
     else if (node !== undefined) children.push(node);
   }
   return children.length > 1 ? { kind, children } : children[0];
+}
+
+function anyOf(readings: Readings, queryOf: (word: ByteString) => Query): Query {
+  return readings.length === 1 ? queryOf(readings[0]) : { kind: 'or', children: readings.map(queryOf) };
 }
 
 function depthOf(query: Query): number {
@@ -243,11 +257,11 @@ class Parser {
     return this.#stopWords.includes(/[\x80-\xff]/.test(word) ? foldCase(word) : word.toLowerCase());
   }
 
-  #word(): ByteString | undefined {
+  #word(): Readings | undefined {
     const word = this.#in.match(WORD);
-    if (word !== undefined) return unescaped(word);
+    if (word !== undefined) return [unescaped(word)];
     const parameter = this.#in.wordParameter();
-    return parameter && withoutEscapes(parameter);
+    return parameter === undefined ? undefined : readingsOf(parameter);
   }
 
   #countPattern(): void {
@@ -255,12 +269,17 @@ class Parser {
       this.#in.fail(`Query has more than ${PATTERNS_MAX} prefixes, suffixes, infixes and fuzzy words`);
   }
 
-  #leaf(fields: readonly number[], { kind, word }: Word, isStemmed = false): Query {
+  #leaf(fields: readonly number[], { kind, readings }: Word, isStemmed = false): Query {
     if (kind !== 'exact') this.#countPattern();
     if (fields.length === 0) return NONE;
-    if (word === '' && !fields.some((field) => this.#fields[field]?.indexesEmpty))
+    const isEmpty = readings[0] === '';
+    if (isEmpty && !fields.some((field) => this.#fields[field]?.indexesEmpty))
       this.#in.fail('An empty value needs a field with INDEXEMPTY');
-    return { kind: isStemmed && kind === 'exact' && word !== '' ? 'stemmed' : kind, fields, word };
+    return anyOf(readings, (word) => ({
+      kind: isStemmed && kind === 'exact' && !isEmpty ? 'stemmed' : kind,
+      fields,
+      word,
+    }));
   }
 
   /** In dialect 1, plain words that follow one another bind most tightly. */
@@ -272,7 +291,7 @@ class Parser {
     const nodes: Node[] = [];
     for (;;) {
       const word = starred(scanner, () => this.#word());
-      const isStopWord = word.kind === 'exact' && this.#isStopWord(word.word);
+      const isStopWord = word.kind === 'exact' && this.#isStopWord(word.readings[0]);
       if (!isStopWord) nodes.push(this.#leaf(fields, word, !this.#options.isVerbatim));
       else if (this.#options.keepsStopWords) nodes.push(NONE);
       scanner.peek();
@@ -284,7 +303,7 @@ class Parser {
   #phrase(scope: Scope): Node {
     const fields = this.#textFields(scope);
     const text = quoted(this.#in) ?? this.#in.fail();
-    if (text === '') return this.#leaf(fields, { kind: 'exact', word: '' });
+    if (text === '') return this.#leaf(fields, { kind: 'exact', readings: [''] });
     const words: ByteString[] = [];
     for (const [escaped] of text.matchAll(WORDS)) {
       this.#count();
@@ -293,7 +312,7 @@ class Parser {
       else if (this.#options.keepsStopWords) return NONE;
     }
     if (words.length > 1) return fields.length === 0 ? NONE : { kind: 'phrase', fields, words };
-    return words[0] === undefined ? undefined : this.#leaf(fields, { kind: 'exact', word: words[0] });
+    return words[0] === undefined ? undefined : this.#leaf(fields, { kind: 'exact', readings: [words[0]] });
   }
 
   #fuzzy(scope: Scope): Query {
@@ -301,10 +320,11 @@ class Parser {
     const fields = this.#textFields(scope);
     let edits = 0;
     while (edits < EDITS_MAX && scanner.take('%')) edits++;
-    const word = this.#word() || scanner.fail();
+    const readings = this.#word();
+    if (!readings?.[0]) return scanner.fail();
     scanner.expect('%'.repeat(edits));
     this.#countPattern();
-    return fields.length === 0 ? NONE : { kind: 'fuzzy', fields, word, edits };
+    return fields.length === 0 ? NONE : anyOf(readings, (word) => ({ kind: 'fuzzy', fields, word, edits }));
   }
 
   #tags(scope: Scope): Node {

@@ -2,7 +2,7 @@
 import { Double, Failure, Status } from '../../rings/messages/value.js';
 import { absent } from './create.js';
 import { type ByteString, bytesOf, type Definition, enginePath, type Field, shown } from './definition.js';
-import { FIRST, type Inquiry, REPEATED, type Round, type Steps, SURVEY, type Writer } from './inquiry.js';
+import { FIRST, type Inquiry, REPEATED, type Round, type Steps, SURVEY, TIMEOUT_MS, type Writer } from './inquiry.js';
 import { SearchOptions } from './options.js';
 import { type Found, NO_DOCUMENTS, type Order, type Part, type Plan, type Query } from './plan.js';
 import { joined, type ParsedQuery, parseQuery } from './query.js';
@@ -14,7 +14,6 @@ type Run = Pick<Part, 'total' | 'found'>;
 /** A field of the reply: the distance to a probe, or an element of a document's content. */
 type Column = { readonly name: Buffer } & ({ readonly probe: number } | { readonly position: number });
 
-const TIMEOUT_MS = 10_000;
 const COMPARISONS_PER_STEP = 256;
 const FIELDS_PER_STEP = 64;
 const RUN_LENGTH = 64;
@@ -135,6 +134,10 @@ export class Search implements Inquiry {
     const ranking = isRanked ? new Ranking(this.#parsed.query, definition.fields) : undefined;
     this.#ranking = ranking?.isEmpty ? undefined : ranking;
     this.firstRound = [this.#ranking === undefined ? FIRST : SURVEY];
+  }
+
+  get isUnlimited(): boolean {
+    return this.#options.timeoutMs === 0;
   }
 
   #probeNamed(name: ByteString): number {

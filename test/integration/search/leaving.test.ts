@@ -45,10 +45,35 @@ describe('on one server, a search', () => {
     await load(client).finally(() => client.close());
   });
 
-  it('ends with its connection', async () => {
+  it('ends when its connection is reset', async () => {
     const [watcher, client] = [await open(http().server.port), await open(http().server.port)];
     client.send(request(...ENDLESS));
-    await expectEndWith([watcher], 2, () => client.close());
+    await expectEndWith([watcher], 2, () => client.socket.resetAndDestroy());
+  });
+
+  it.each([600_000, 0])('with TIMEOUT %i answers a client that has closed its sending side', async (ms) => {
+    const { port, clock } = http().server;
+    clock.freeze();
+    onTestFinished(() => void clock.resume());
+    const client = await open(port);
+    const search = request('FT.SEARCH', 'i', `-%${STEM}10%`, 'LIMIT', 0, 0, 'DIALECT', 2, 'TIMEOUT', ms);
+    client.socket.end(Buffer.concat([search, request('ECHO', 'last')]));
+    expect(await client.closed()).toEqual([[12_000], 'last']);
+  });
+
+  it.each([
+    ['its time limit', SLOW],
+    ['the default time limit if it has none', ENDLESS],
+  ])('whose client has closed its socket ends at %s', async (_, words) => {
+    const [watcher, client] = [await open(http().server.port), await open(http().server.port)];
+    client.send(request(...words));
+    await expect.poll(() => busyShards([watcher])).toBe(2);
+    client.close();
+    const busyLater = async () => {
+      await http().server.clock.advance('11s');
+      return busyShards([watcher]);
+    };
+    await expect.poll(busyLater).toBe(0);
   });
 
   it('ends with its HTTP request', async () => {
@@ -75,5 +100,5 @@ it('a search ends with its connection in all groups', async () => {
   const client = await open(cluster.nodes[0]?.ports.client as number);
   await load(client);
   client.send(request(...ENDLESS));
-  await expectEndWith(watchers, 2, () => client.close());
+  await expectEndWith(watchers, 2, () => client.socket.resetAndDestroy());
 });

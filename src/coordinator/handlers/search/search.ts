@@ -43,7 +43,7 @@ export async function readIndex(context: Context): Promise<Answer> {
   if (refusal !== undefined) return refusal;
   const inquiry = inquiryOf(command, definition, words);
   const writer = new LongWriter(context);
-  await untilClientLeaves(context, async (signal) => {
+  await untilClientLeaves(context, inquiry, async (signal) => {
     for (let round: Round | undefined = inquiry.firstRound; round !== undefined; ) {
       const replies: Buffer[] = await (index === undefined
         ? askGroups(context, definition, words, round, signal)
