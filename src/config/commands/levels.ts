@@ -30,7 +30,7 @@ const LEVELS = [
   {
     level: 10,
     adds: 'exact trimming with `~` of all but short stream entries, zones, and maps without retired groups',
-    lastCommand: NUMBERED.at(-1),
+    lastCommand: 'ft.info',
   },
 ] as const;
 

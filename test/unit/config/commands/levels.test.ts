@@ -28,8 +28,8 @@ it('a released level keeps its commands: open a new level for new ones (docs/con
   expect(levels).toEqual(LEVELS);
 });
 
-it('level 9 is released, and ends with command number 326', () => {
-  expect([lastCommandOf(9), commandId('ft.info')]).toEqual([326, 326]);
+it.each([9, 10])('level %i is released, and ends with command number 326', (level) => {
+  expect([lastCommandOf(level), commandId('ft.info')]).toEqual([326, 326]);
 });
 
 // A command behind the newest level would pass for an acceptor's, which runs at every level.
