@@ -86,7 +86,7 @@ async function runJob(name, seed, out) {
   const [words, began] = [JOBS[name](seed), Date.now()];
   // Without the scripts that build, all jobs test the same program.
   const args = ['run', '--ignore-scripts', ...words.split(' ')];
-  const succeeded = await runInGroup('npm', args, { env, limitMs: JOB_LIMIT_MS, output });
+  const succeeded = await runInGroup('npm', args, { env, signal: AbortSignal.timeout(JOB_LIMIT_MS), output });
   closeSync(output);
   console.log(
     `${name}, seed ${seed}: ${succeeded ? 'passed' : `FAILED, see ${folder}`} (${Math.round((Date.now() - began) / 1000)} s)`,

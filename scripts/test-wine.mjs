@@ -46,7 +46,7 @@ process.on('exit', () => {
 // Under Wine, Node.js cannot write to a pipe of Linux.
 const log = join(folder, 'output.log');
 const output = openSync(log, 'a');
-const wine = (...args) => runInGroup('wine', args, { env, limitMs: LIMIT_MS, output });
+const wine = (...args) => runInGroup('wine', args, { env, signal: AbortSignal.timeout(LIMIT_MS), output });
 // A new prefix claims to be Windows 7, which Node.js refuses.
 const hasPassed =
   (await wine('winecfg', '-v', 'win10')) &&

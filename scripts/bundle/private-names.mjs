@@ -1,6 +1,6 @@
 /**
- * Turns the private members of the server's inner classes into plain ones, `#name` into `$name`, once the compiler has
- * checked their use. V8 finds a private member through its class's scope and a keyed lookup, checks a brand before each
+ * Turns the private members of the server's inner classes into plain ones, `#name` into `$name`. Lint checks their
+ * use in the sources. V8 finds a private member through its class's scope and a keyed lookup, checks a brand before each
  * call, and in Node.js 20 calls its runtime for each accessor. Positions stay the same, so source maps remain valid.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';

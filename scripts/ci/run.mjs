@@ -6,34 +6,35 @@ import { fileURLToPath } from 'node:url';
 export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 /** Time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000;
+const HAS_GROUPS = process.platform !== 'win32';
 
 const running = new Set();
 
-/** Signals a command's process group. */
-function signal(child, name) {
+function signalGroup(child, name) {
   if (child.pid === undefined) return;
   try {
-    process.kill(-child.pid, name);
+    process.kill(HAS_GROUPS ? -child.pid : child.pid, name);
   } catch {
     // The group has already exited.
   }
 }
 
-/** Runs a command in its own process group, which is killed afterwards. Resolves to true on success. */
-export async function runInGroup(command, args, { env, limitMs, output = 'inherit' }) {
+/** Runs a command in its own process group, which is killed afterwards or by `signal`. Resolves to true on success. */
+export async function runInGroup(command, args, { env, signal, output = 'inherit' }) {
+  if (signal.aborted) return false;
   const child = spawn(command, args, {
     cwd: ROOT,
-    detached: true,
+    detached: HAS_GROUPS,
     env: { ...process.env, ...env },
     stdio: ['ignore', output, output],
   });
   running.add(child);
   const stop = () => {
-    console.log('stopped: no time is left');
-    signal(child, 'SIGTERM');
-    setTimeout(signal, GRACE_MS, child, 'SIGKILL').unref();
+    if (signal.reason.name === 'TimeoutError') console.log('stopped: no time is left');
+    signalGroup(child, 'SIGTERM');
+    setTimeout(signalGroup, GRACE_MS, child, 'SIGKILL').unref();
   };
-  const timer = setTimeout(stop, Math.max(limitMs, 0));
+  signal.addEventListener('abort', stop);
   try {
     const [code] = await once(child, 'exit');
     return code === 0;
@@ -41,15 +42,15 @@ export async function runInGroup(command, args, { env, limitMs, output = 'inheri
     console.log(error.message);
     return false;
   } finally {
-    clearTimeout(timer);
-    signal(child, 'SIGKILL');
+    signal.removeEventListener('abort', stop);
+    signalGroup(child, 'SIGKILL');
     running.delete(child);
   }
 }
 
 for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
   process.on(name, () => {
-    for (const child of running) signal(child, 'SIGKILL');
+    for (const child of running) signalGroup(child, 'SIGKILL');
     process.exit(130);
   });
 }

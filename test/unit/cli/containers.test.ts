@@ -25,7 +25,7 @@ it("takes redis-server's flags in the image", () => {
 
 it("gives the image's build all its inputs", () => {
   const sent = all(read('.dockerignore'), /^!(.+)$/gm);
-  const inputs = all(all(read('scripts/build.mjs'), /const INPUTS = \[([^\]]+)/g).join(), /'(.+?)'/g);
+  const inputs = all(all(read('scripts/build/steps.mjs'), /const INPUTS = \[([^\]]+)/g).join(), /'(.+?)'/g);
   expect(inputs).toContain('src');
   expect(sent).toEqual(expect.arrayContaining(inputs));
   expect(sent.filter((path) => !existsSync(new URL(path, ROOT)))).toEqual([]);
