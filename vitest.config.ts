@@ -1,8 +1,8 @@
-/** The test projects, in the order in which they run. `npm test` runs those named quick-*, `npm run test:all` all. */
+/** The test projects, in the order in which they run. `npm test` runs those named quick-*, unless it is given files. */
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { LONGEST, QUICK_SERVERS, SLOW_UNITS } from './test/tiers.js';
+import { LONGEST, QUICK_SERVERS, SLOW_UNITS } from './test/tiers.mjs';
 
 // Node.js 20 parses these certificates whenever it starts, which triples its start time. No test needs them.
 delete process.env.NODE_EXTRA_CA_CERTS;

@@ -1,44 +1,59 @@
 /**
- * The CI run (.ci/run): installs the dependencies and all programs that tests use, then runs the build, lint, `npm test`
- * and all other tests. The last line of output is "N passed, N failed". A test file that did not run is a failure.
+ * The two tiers of CI (test/tiers.mjs). Each installs the programs that tests use, and its last line of output is
+ * "N passed, N failed". A test file that did not run is a failure.
+ *
+ *   .ci/run                          the gate
+ *   npm run test:all -- [AREA ...]   the second tier, which passes --all
  *
  * A file is rerun once, alone and with the same seed, if only time-outs or taken ports have failed it. A test that then
  * passes is listed as flaky. Any other failure is final.
  */
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { AREAS, CONNECTIONS, GATE } from '../test/tiers.mjs';
 import { filesToRepeat, judge, readReport } from './ci/outcome.mjs';
 import { missingDebianPackages, PEERS_BIN } from './ci/programs.mjs';
-import { ROOT, runInGroup } from './ci/run.mjs';
+import { runInGroup } from './ci/run.mjs';
 
-/** Time limit for the whole run. */
-const LIMIT_MS = 59.75 * 60_000;
-
-/** The projects of vitest.config.ts that are neither quick nor `released`. */
-const SLOW_PROJECTS = ['units', 'garbage', 'servers', 'redirecting', 'bench'];
-
+/** A command that takes longer hangs. */
+const LIMIT_MS = { gate: 40 * 60_000, all: 240 * 60_000 };
+/** Any seed but the gate's makes a run thorough (test/support/seed.ts). */
+const SEEDS = { gate: '1', all: '2' };
 const CAUSE_LENGTH = 1000;
-const deadline = Date.now() + LIMIT_MS;
+
+const [flag, ...areas] = process.argv.slice(2);
+const tier = flag === '--all' ? 'all' : 'gate';
+if ((tier === 'gate' && flag !== undefined) || !areas.every((area) => Object.hasOwn(AREAS, area))) {
+  console.error(`Usage: npm run test:all -- [AREA ...]\nThe areas are ${Object.keys(AREAS).join(', ')}.`);
+  console.error('For single files or folders: SEED=2 npm test -- PATH');
+  process.exit(2);
+}
+
 const folder = mkdtempSync(join(tmpdir(), 'ringshard-ci-'));
 let reports = 0;
 /** A line for each command that has ended. */
 const durations = [];
 
-async function run(command, args, env = {}) {
-  const [name, began] = [[command, ...args].join(' '), Date.now()];
+async function run(command, args, env = {}, name = [command, ...args].join(' ')) {
+  const began = Date.now();
   console.log(`== ${name}`);
-  const common = { DEBIAN_FRONTEND: 'noninteractive', SEED: undefined };
-  const succeeded = await runInGroup(command, args, { env: { ...common, ...env }, limitMs: deadline - began });
+  const succeeded = await runInGroup(command, args, {
+    env: { DEBIAN_FRONTEND: 'noninteractive', SEED: SEEDS[tier], ...env },
+    signal: AbortSignal.timeout(LIMIT_MS[tier]),
+  });
   durations.push(`${name}: ${Math.round((Date.now() - began) / 1000)} s`);
   console.log(`== ${durations.at(-1)}`);
   return succeeded;
 }
 
-/** Runs tests and reads what the reporter has written. */
-async function test(command, args) {
+/** Runs an npm `script` of tests, and reads what the reporter has written. */
+async function test(script, files = []) {
   const path = join(folder, `report-${reports++}`);
-  const succeeded = await run(command, args, { CI_REPORT: path, SLOWEST: '40' });
+  const name = `npm run ${script} ${files.length > 3 ? `(${files.length} files)` : files.join(' ')}`.trim();
+  // Named files run on a finished build, which must not change under the tests beside them.
+  const args = files.length === 0 ? ['run', script] : ['run', '--ignore-scripts', script, '--', ...files];
+  const succeeded = await run('npm', args, { CI_REPORT: path, SLOWEST: process.env.SLOWEST ?? '40' }, name);
   let text = '';
   try {
     text = readFileSync(path, 'utf8');
@@ -62,17 +77,10 @@ async function installDebianPackages() {
   return runSteps(['apt-get', 'install', '-qq', '--no-install-recommends', ...names]);
 }
 
-function testFiles() {
-  const names = readdirSync(join(ROOT, 'test'), { recursive: true });
-  return names.filter((name) => name.endsWith('.test.ts')).map((name) => `test/${name}`);
-}
-
 /** Reruns with the npm `script` what may be rerun, and judges all. */
 async function conclude(script, files, first) {
   const again = [];
-  for (const file of first.flatMap(filesToRepeat)) {
-    if (Date.now() < deadline) again.push(await test('npm', ['run', script, '--', file]));
-  }
+  for (const file of first.flatMap(filesToRepeat)) again.push(await test(script, [file]));
   return judge(files, first, again);
 }
 
@@ -87,36 +95,38 @@ function cpuSeconds() {
   return (Number(user) + Number(system)) / 100;
 }
 
-async function main() {
-  const installing = [
-    runSteps(['npm', 'ci'], ['npm', 'run', 'nodes'], ['npm', 'run', 'peers'], ['npm', 'run', 'frameworks']),
-    installDebianPackages(),
-  ];
-  const failedSteps = (await Promise.all(installing)).flat();
-  if (failedSteps.includes('npm ci')) return { failed: failedSteps };
-  failedSteps.push(...(await runSteps(['npm', 'run', 'build'])));
-  // Alone, lint would leave a core idle.
-  const [quick, failedLint] = await Promise.all([test('npm', ['test']), runSteps(['npm', 'run', 'lint'])]);
-  failedSteps.push(...failedLint);
-  // The quick tests have shown that they do without these.
+/** Installs the programs while the engine of the package is built, which needs one core. Resolves like `runSteps`. */
+async function prepare(...otherScripts) {
+  const scripts = ['build', 'nodes', 'peers', 'frameworks', ...otherScripts].map((name) => ['npm', 'run', name]);
+  const failed = await Promise.all([runSteps(...scripts), installDebianPackages()]);
   process.env.PATH = PEERS_BIN + delimiter + process.env.PATH;
-  const slow = await test('npm', ['run', 'test:all', '--', ...SLOW_PROJECTS.map((name) => `--project=${name}`)]);
-  // The checks of releases run one at a time, and often wait.
-  const [released, threadedRun] = await Promise.all([
-    test('npm', ['run', 'test:all', '--', '--project=released']),
-    test('npm', ['run', 'test:io-threads', '--', '--short']),
-  ]);
-  const first = [quick, slow, released];
-  const plain = await conclude('test:all', testFiles(), first);
-  const threaded = await conclude('test:io-threads', threadedRun.expected, [threadedRun]);
+  return failed.flat();
+}
+
+async function gate() {
+  if (!(await run('npm', ['ci']))) return { failed: ['npm ci'] };
+  // As for a newcomer: on the quick build, and without other programs.
+  const quick = await test('test');
+  const failedSteps = await prepare('lint');
+  const outcome = await conclude('test', [...quick.expected, ...GATE], [quick, await test('test', GATE)]);
+  return { ...outcome, failed: [...failedSteps, ...outcome.failed] };
+}
+
+async function secondTier() {
+  const files = [...new Set(areas.length === 0 ? Object.keys(AREAS) : areas)].flatMap((area) => AREAS[area]);
+  const failedSteps = await prepare();
+  const runAll = async (script, some) => conclude(script, some, some.length === 0 ? [] : [await test(script, some)]);
+  const plain = await runAll('test', files);
+  const threaded = await runAll(
+    'test:io-threads',
+    CONNECTIONS.filter((file) => files.includes(file)),
+  );
   const both = (list) => [...plain[list], ...threaded[list].map((name) => `${name} (on I/O threads)`)];
-  const failed = [...failedSteps, ...both('failed')];
   return {
     passed: plain.passed + threaded.passed,
-    failed,
+    failed: [...failedSteps, ...both('failed'), ...plain.skipped.map((name) => `${name} was skipped in every variant`)],
     causes: both('causes'),
     flaky: both('flaky'),
-    skipped: both('skipped'),
   };
 }
 
@@ -127,12 +137,10 @@ const {
   failed,
   causes = [],
   flaky = [],
-  skipped = [],
-} = await main().catch((error) => ({ failed: [String(error)] }));
-for (const name of skipped) console.log(`skipped: ${name}`);
+} = await (tier === 'gate' ? gate() : secondTier()).catch((error) => ({ failed: [String(error)] }));
 // The durations and the whole errors are far above, and often only the end of the output is kept.
 for (const line of durations) console.log(line);
-console.log(`CPU time: ${Math.round(cpuSeconds())} s`);
+console.log(`Time: ${(process.uptime() / 60).toFixed(1)} min, and ${Math.round(cpuSeconds())} s of CPU time`);
 for (const text of causes) console.log(`error: ${text.slice(0, CAUSE_LENGTH)}`);
 for (const name of failed) console.log(`failed: ${name}`);
 for (const name of flaky) console.log(`flaky: ${name}`);

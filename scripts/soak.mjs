@@ -1,13 +1,14 @@
 /**
- * Searches for faults with new seeds, and runs what CI has no time for (docs/contribute/fault-tests.md).
+ * Searches for faults with new seeds, and runs the long jobs that neither tier of CI has (docs/contribute/fault-tests.md).
  *
  *   npm run soak -- [--minutes 30] [--seed N] [--out FOLDER] [JOB ...]
  */
 import { randomInt } from 'node:crypto';
-import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { ALL_FILES } from '../test/tiers.mjs';
 import { MAJORS, programOf } from './ci/node-versions.mjs';
 import { lacksForWine, PEERS_BIN } from './ci/programs.mjs';
 import { ROOT, runInGroup } from './ci/run.mjs';
@@ -23,9 +24,8 @@ const torture = (options) => (seed) => `torture -- --seed ${seed} --minutes 1 ${
 const counting = (words) => (seed) => `${words} --seed ${(seed * 100_003) % 2 ** 32}`;
 
 function seededTests() {
-  const names = readdirSync(join(ROOT, 'test'), { recursive: true }).filter((name) => name.endsWith('.test.ts'));
   const isSeeded = (file) => /\/seed\.js'|\/focused\.js'|'fast-check'/.test(readFileSync(join(ROOT, file), 'utf8'));
-  return names.map((name) => `test/${name}`).filter(isSeeded);
+  return ALL_FILES.filter(isSeeded);
 }
 
 /** The arguments of `npm run` for a seed. */
@@ -42,7 +42,7 @@ const JOBS = {
   diskless: (seed) =>
     torture(`--diskless ${['', '--replicas 1', '--replicas 2', '--replicas 3 --nodes 5'][seed % 4]}`)(seed),
   'single-node': torture('--nodes 1'),
-  'seeded-tests': (seed) => `test:all -- --shard=${partOf(seed, 3)} ${seededTests().join(' ')}`,
+  'seeded-tests': (seed) => `test -- --shard=${partOf(seed, 3)} ${seededTests().join(' ')}`,
   fuzzers: counting('fuzz -- --seconds 60'),
   'simulated-raft': counting('simulate -- --seconds 15 --engine'),
   'simulated-scripts': counting('simulate -- --seconds 30 --scripts'),

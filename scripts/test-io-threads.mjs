@@ -7,18 +7,15 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { CONNECTIONS } from '../test/tiers.mjs';
 import { MAJORS, programOf } from './ci/node-versions.mjs';
 
 const ROOT = fileURLToPath(new URL('../', import.meta.url));
 const ALL = ['test/integration/', 'test/fuzz/'];
-const SHORT = [
-  ...'protocol backpressure disconnect clients pubsub tracking monitor blocking stop idle'.split(' '),
-  ...'memcached/clients tls/redis tls/settings tls/rejected-clients groups/tls'.split(' '),
-].map((name) => `test/integration/${name}.test.ts`);
 
 function argumentsFor([first, ...rest]) {
   if (first === '--redis') return ['scripts/test-redis.mjs', ...rest];
-  const given = first === undefined ? ALL : [...(first === '--short' ? SHORT : [first]), ...rest];
+  const given = first === undefined ? ALL : [...(first === '--short' ? CONNECTIONS : [first]), ...rest];
   return ['node_modules/vitest/vitest.mjs', 'run', ...given];
 }
 

@@ -1,4 +1,4 @@
-# Runs the README's test command. The whole CI is .ci/run, which needs Debian and root.
+# Runs the README's test command. The whole gate is .ci/run, which needs Debian and root.
 name: test
 
 on:

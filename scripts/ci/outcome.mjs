@@ -59,23 +59,27 @@ function notRun(file, result, announced) {
   return isSkipped ? [`${file} did not run: all its tests were skipped`] : [];
 }
 
+/** A test in a suite with several modes may apply to only some. One behind a failed hook has been reported already. */
+function alwaysSkipped({ file, tests, outside }) {
+  if (outside.length > 0) return [];
+  const ownName = ({ name }) => name.split(' > ').at(-1);
+  const run = new Set(tests.filter(({ state }) => state !== 'skipped').map(ownName));
+  return tests.filter((test) => !run.has(ownName(test))).map(({ name }) => `${file} > ${name}`);
+}
+
 /** Combines the first runs, which must cover all `files`, with the reruns. Only `filesToRepeat` get a second result. */
 export function judge(files, first, again) {
   const runs = [...first, ...again];
   const repeatable = first.flatMap(filesToRepeat);
   const second = again.flatMap((run) => [...run.results]).filter(([file]) => repeatable.includes(file));
   const results = new Map([...first.flatMap((run) => [...run.results]), ...second]);
-  const named = (wanted) =>
-    [...results.values()].flatMap(({ file, tests }) =>
-      tests.filter(({ state }) => state === wanted).map(({ name }) => `${file} > ${name}`),
-    );
   const failed = [...results.values()].flatMap(failuresOf);
   const announced = first.flatMap(({ expected }) => expected);
   const missing = files.flatMap((file) => notRun(file, results.get(file), announced));
   const failedAtFirst = first.flatMap((run) => [...run.results.values()]).flatMap(failuresOf);
   return {
-    passed: named('passed').length,
-    skipped: named('skipped'),
+    passed: [...results.values()].flatMap(({ tests }) => tests.filter(({ state }) => state === 'passed')).length,
+    skipped: [...results.values()].flatMap(alwaysSkipped),
     failed: [...failed, ...runs.flatMap(otherFailures), ...missing],
     causes: runs
       .flatMap((run) => [...run.results.values()])

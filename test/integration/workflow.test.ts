@@ -1,16 +1,17 @@
-/** The workflow for GitHub. */
+/** The workflows for GitHub. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { isInstalled } from '../support/installed.js';
 
 const WORKFLOW = '.github/workflows/test.yml';
+const DAILY = '.github/workflows/daily.yml';
 
 it("runs the README's test command", () => {
   const [command] = /^npm ci && npm test\b/m.exec(readFileSync('README.md', 'utf8')) ?? [];
   expect(readFileSync(WORKFLOW, 'utf8')).toContain(`- run: ${command}\n`);
 });
 
-it.runIf(isInstalled('actionlint'))('is accepted by actionlint', () => {
-  expect(spawnSync('actionlint', [WORKFLOW], { encoding: 'utf8' })).toMatchObject({ stdout: '', status: 0 });
+it.runIf(isInstalled('actionlint'))('actionlint accepts them', () => {
+  expect(spawnSync('actionlint', [WORKFLOW, DAILY], { encoding: 'utf8' })).toMatchObject({ stdout: '', status: 0 });
 });

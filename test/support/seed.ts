@@ -3,11 +3,11 @@ export const SEED = Number(process.env.SEED ?? 1);
 
 /**
  * How many seeds or rounds a costly randomized test runs: a third of `full` with the fixed seed, and all with any other,
- * as under `npm run soak`. The seed decides, so that it alone repeats a failure.
+ * as in the second tier. The seed decides, so that it alone repeats a failure.
  */
 export const sized = (full: number): number => (SEED === 1 ? Math.ceil(full / 3) : full);
 
-/** Whether to run what CI has no time for: further combinations of settings, fuzzers and benchmarks. */
+/** Whether to run what the gate has no time for: further combinations of settings, fuzzers and benchmarks. */
 export const IS_THOROUGH: boolean = SEED !== 1;
 
 /** Cases for a thorough run only, because they differ little from one that always runs. */

@@ -104,6 +104,14 @@ describe('a file that did not run counts as failed', () => {
   });
 });
 
+it('names a skipped test unless it has run in another mode', () => {
+  const modes = result('b.test.ts', { 'log > one': 'passed', 'plain > one': 'skipped', 'log > two': 'skipped' });
+  expect(judgeAll(START.files, [report(START, A, modes, END)], []).skipped).toEqual([
+    'a.test.ts > three',
+    'b.test.ts > log > two',
+  ]);
+});
+
 it('a failed hook has its file rerun', () => {
   const first = report(START, A, result('b.test.ts', { one: 'skipped' }, ['(outside of its tests)']), END);
   expect(filesToRepeat(first)).toEqual(['b.test.ts']);

@@ -1,4 +1,5 @@
 /** The log on a real file system. */
+import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -78,7 +79,14 @@ it('refuses a path that is not a directory', async () => {
   await expect(NodeDisk.open(path)).rejects.toThrow(`${path}: can't be used for the log: EEXIST`);
 });
 
-it.runIf(HAS_FILE_MODES && process.getuid?.() !== 0)('a directory that can not be written is refused', async () => {
-  chmodSync(directory, 0o500);
-  await expect(NodeDisk.open(directory)).rejects.toThrow(`${directory}: can't be used for the log: EACCES`);
+it.runIf(HAS_FILE_MODES)('a directory that can not be written is refused', () => {
+  chmodSync(directory, 0o555);
+  const module = new URL('../../../../dist/consensus/log/node-disk.js', import.meta.url);
+  // Root may write anywhere, and a thread cannot change its user.
+  const program = `import(process.argv[1]).then(({ NodeDisk }) => {
+    if (process.getuid() === 0) process.setuid('nobody');
+    return NodeDisk.open(process.argv[2]);
+  })`;
+  const { stderr } = spawnSync(process.execPath, ['-e', program, module.href, directory], { encoding: 'utf8' });
+  expect(stderr).toContain(`${directory}: can't be used for the log: EACCES`);
 });

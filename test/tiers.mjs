@@ -1,17 +1,28 @@
-/** Which test files `npm test` runs. With the installation and the build, it must stay under five minutes on two cores. */
-import { existsSync } from 'node:fs';
+/**
+ * Which test files run when (docs/contribute/development.md). The gate has those of `npm test` and GATE. The second tier
+ * has AREAS, which cover every file. This is JavaScript, because CI reads it before anything is installed.
+ */
+import { existsSync, readdirSync } from 'node:fs';
+import { posix, sep } from 'node:path';
 
-/** Throws if one is missing, so that a moved file does not silently change what `npm test` covers. */
-function filesIn(folder: string, names: string): string[] {
+export const ALL_FILES = readdirSync(new URL('.', import.meta.url), { recursive: true })
+  .filter((name) => name.endsWith('.test.ts'))
+  .map((name) => `test/${name.replaceAll(sep, '/')}`);
+
+const allIn = (...folders) => ALL_FILES.filter((file) => folders.some((folder) => file.startsWith(`test/${folder}/`)));
+const integration = (names) => allIn(...names.split(' ').map((name) => `integration/${name}`));
+
+/** Throws if one is missing, so that a moved file does not silently change what a tier covers. */
+function filesIn(folder, names) {
   return names.split(' ').map((name) => {
     const file = `test/${folder}/${name}.test.ts`;
-    if (!existsSync(new URL(`../${file}`, import.meta.url))) throw new Error(`test/tiers.ts names a missing ${file}`);
+    if (!existsSync(new URL(`../${file}`, import.meta.url))) throw new Error(`test/tiers.mjs names a missing ${file}`);
     return file;
   });
 }
 
-/** It runs the unit and golden tests except these, which take more than about two seconds of CPU time each. */
-export const SLOW_UNITS: string[] = [
+/** `npm test` runs the unit and golden tests except these, which take more than about two seconds of CPU time each. */
+export const SLOW_UNITS = [
   ...filesIn('golden/lua', 'libraries'),
   ...filesIn('unit/coordinator/handlers', 'many-arguments'),
   ...filesIn('unit/coordinator/handlers/multi-shard', 'cross-shard-jobs'),
@@ -24,6 +35,7 @@ export const SLOW_UNITS: string[] = [
     'unit/engine',
     'database-memory deleted-memory eviction-sizes many-keys many-keys-amid-others memory memory-limit scan shared-budget tags tag-tracking',
   ),
+  ...filesIn('unit/engine', 'compression curve search/ranges'),
   ...filesIn('unit/engine/bloom', 'commands payloads'),
   ...filesIn('unit/engine/dict', 'memory model versions'),
   ...filesIn('unit/engine/hash', 'model'),
@@ -44,7 +56,7 @@ export const SLOW_UNITS: string[] = [
 ];
 
 /** Of the tests with real servers it runs these: the cheapest for each feature. They need no program but Node.js. */
-export const QUICK_SERVERS: string[] = [
+export const QUICK_SERVERS = [
   // The Redis protocol, the data types, scripts and the embedded client
   ...filesIn('integration', 'protocol arity large-sets script-run script-clients tour'),
   ...filesIn('integration/embed', 'types ordered waiting transactions lock'),
@@ -63,8 +75,33 @@ export const QUICK_SERVERS: string[] = [
   ...filesIn('integration', 'cluster/formation leaderless load/hash'),
 ];
 
+/** What the gate runs after `npm test`. */
+export const GATE = [...allIn('simulation', 'released')];
+
+/** The tests that are about connections. The second tier runs them again on I/O threads. */
+export const CONNECTIONS = [
+  ...filesIn('integration', 'protocol backpressure disconnect clients pubsub tracking monitor blocking stop idle'),
+  ...filesIn('integration', 'memcached/clients tls/redis tls/settings tls/rejected-clients groups/tls'),
+];
+
+/** The parts of the second tier. */
+export const AREAS = {
+  units: allIn('unit', 'golden'),
+  simulation: allIn('simulation'),
+  fuzz: allIn('fuzz'),
+  server: ALL_FILES.filter((file) => posix.dirname(file) === 'test/integration'),
+  scripts: integration('units functions'),
+  search: integration('search'),
+  protocols: [...integration('http chat memcached acl tls'), ...allIn('browser')],
+  storage: integration('durable snapshots'),
+  cluster: integration('cluster consensus groups diskless'),
+  library: [...integration('embed adapters cache'), ...allIn('ecosystem')],
+  bench: [...integration('load'), ...allIn('bench')],
+  released: allIn('released'),
+};
+
 /** These take more than a minute, and begin first. */
-export const LONGEST: string[] = [
+export const LONGEST = [
   ...filesIn('ecosystem', 'next'),
   ...filesIn('fuzz', 'modes/modes restarts/restarts search/search'),
   ...filesIn('integration', 'adapters/invalidation full-server log-memory runtimes spare-memory'),

@@ -1,0 +1,30 @@
+# Runs the second tier of tests, each area on a machine of its own.
+name: daily
+
+on:
+  schedule:
+    - cron: '17 2 * * *'
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  test-all:
+    strategy:
+      fail-fast: false
+      matrix:
+        area: [units, simulation, fuzz, server, scripts, search, protocols, storage, cluster, library, bench, released]
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    # The tests need Debian's packages, the right to mount small disks, and a first process that reaps orphans.
+    container:
+      image: node:20-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v4
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: git config --global --add safe.directory "$PWD"
+      - run: npm ci && npm run test:all -- ${{ matrix.area }}
