@@ -3,10 +3,12 @@
  * from other groups through `deliverRemote` in turn/dispatcher.ts. They leave in request order, whichever lane each
  * request took. gather.ts merges the replies of several shards or groups.
  *
+ * Only this class writes to the output, so it knows when a reply is partly sent. Pushes then wait for the rest.
+ *
  * Next: output.ts.
  */
 
-import { debugAssert } from '../../base/assert.js';
+import { assert, debugAssert } from '../../base/assert.js';
 import { isAfter } from '../../base/serial-number.js';
 import type { ClientSocket } from '../../base/socket/client-socket.js';
 import type { Command } from '../../config/commands/table.js';
@@ -14,10 +16,11 @@ import type { Failure } from '../../rings/messages/value.js';
 import type { User } from '../acl/user.js';
 import { type Reference, releaseReferences } from '../shards/reference.js';
 import type { CommandQueue } from './command-queue.js';
-import { chunksOf, type DeferredBatch, type Exchange, type Part } from './exchange.js';
+import { chunksOf, type DeferredBatch, type Exchange, endsAmidReply, type Part } from './exchange.js';
 import type { Gatherer } from './gather.js';
-import { Output } from './output.js';
+import { Output, type OutputState } from './output.js';
 import type { Text } from './slab.js';
+import { WaitingPushes } from './waiting-pushes.js';
 import type { WritePool } from './write-pool.js';
 
 /** Stands in for an exchange id while the acceptor answers a command itself. */
@@ -34,6 +37,11 @@ export interface Screen {
   refusal(connection: Connection, command: Command, args: readonly Uint8Array[]): Failure | undefined;
 }
 
+/** pubsub/posts.ts */
+interface Flusher {
+  note(connection: Connection): void;
+}
+
 /**
  * The fields are grouped by the code that writes them; all other code only reads them. They are on one object, because
  * the path of a request reads several groups, and each further object would cost it a cache miss.
@@ -41,7 +49,7 @@ export interface Screen {
 export class Connection {
   readonly id: number;
   readonly socket: ClientSocket;
-  readonly output: Output;
+  readonly #output: Output;
 
   // Written by this class, as requests are answered. turn/reply-delivery.ts does it for exchanges that were never opened.
 
@@ -62,6 +70,9 @@ export class Connection {
   #watches = 0;
   #ending = false;
   #aborted = false;
+  #isAmidReply = false;
+  /** Set only while pushes wait for the rest of a reply. */
+  #pushes: WaitingPushes | undefined;
 
   // Written by turn/acceptor.ts and turn/framing.ts, as bytes arrive.
 
@@ -200,7 +211,11 @@ export class Connection {
     this.isMemcached = isMemcached;
     this.id = id;
     this.socket = socket;
-    this.output = new Output(socket, pool);
+    this.#output = new Output(socket, pool);
+  }
+
+  get output(): OutputState {
+    return this.#output;
   }
 
   noteActivity(): void {
@@ -307,7 +322,7 @@ export class Connection {
 
   /** Whether there are unanswered requests or unsent replies. */
   get isBusy(): boolean {
-    return this.exchanges.length !== 0 || this.input !== undefined || this.output.pending !== 0;
+    return this.exchanges.length !== 0 || this.input !== undefined || this.#output.pending !== 0;
   }
 
   /** Bytes of replies that wait for earlier ones, or for those of other shards. */
@@ -335,9 +350,10 @@ export class Connection {
   /** Accepts a record with `count` replies. `last` marks the shard's final record for this exchange. */
   deliver(exchange: Exchange, part: Part, count: number, last: boolean, gatherer: Gatherer): void {
     exchange.answered += count;
+    exchange.isAmidReply = endsAmidReply(count, last);
     if (exchange.parts !== undefined || this.exchanges[0] !== exchange) exchange.heldBytes += part.end - part.start;
     if (exchange.parts !== undefined) gatherer.add(exchange, part);
-    else if (this.exchanges[0] === exchange) this.send(part, exchange.muted);
+    else if (this.exchanges[0] === exchange) this.send(part, exchange.isAmidReply, exchange.muted);
     else exchange.ready.push(...chunksOf(part));
     if (!last) return;
     exchange.finishShard(part.shard);
@@ -368,7 +384,7 @@ export class Connection {
       if (!exchange.isWaitingFor(shard) || (only !== undefined && exchange.id !== only)) continue;
       exchange.failure = this.isMemcached ? memcachedError(error) : error;
       exchange.finishShard(shard);
-      if (exchange.parts === undefined && !exchange.hasArrays) {
+      if (exchange.parts === undefined && !exchange.hasArrays && !exchange.isAmidReply) {
         for (let i = exchange.answered; i < exchange.count; i++) exchange.ready.push(error);
       }
     }
@@ -385,7 +401,7 @@ export class Connection {
         return;
       }
       if (first.ready.length !== 0) {
-        this.#sendAll(first.ready, first.muted);
+        this.sendPieces(first.ready, first.isAmidReply, first.muted);
         first.ready = [];
         first.heldBytes = 0;
       }
@@ -400,14 +416,15 @@ export class Connection {
   }
 
   #sendParts(exchange: Exchange, gatherer: Gatherer): void {
-    if (exchange.failure !== undefined && exchange.hasArrays) this.#abort(exchange.failure);
+    if (exchange.failure !== undefined && (exchange.hasArrays || this.#isAmidReply)) this.#abort(exchange.failure);
     if (this.#isSilent()) {
       gatherer.drop(exchange);
-    } else if (exchange.parts !== undefined) {
-      this.noteActivity();
-      this.beforeSend?.();
-      const pieces = gatherer.finish(exchange, exchange.muted ? undefined : this.output);
-      if (pieces !== undefined) this.#sendAll(pieces, exchange.muted);
+    } else if (exchange.parts === undefined) {
+      assert(!this.#isAmidReply, 'an exchange ends with a whole reply');
+    } else {
+      this.#beginReplies();
+      const pieces = gatherer.finish(exchange, exchange.muted ? undefined : this.#output);
+      if (pieces !== undefined) this.reply(pieces, exchange.muted);
     }
   }
 
@@ -441,8 +458,8 @@ export class Connection {
 
   /** Sends an error in place of incomplete replies, and closes the connection. */
   #abort(error: Buffer): void {
-    // A binary reply needs its request's opcode and opaque field.
-    if (this.isBinary?.(this) !== true) this.#sendAll([error], false);
+    // A binary reply needs its request's opcode and opaque field. Inside a reply, the error would be taken for data.
+    if (this.isBinary?.(this) !== true && !this.#isAmidReply) this.reply([error], false);
     this.#aborted = true;
     this.endAfterReply();
   }
@@ -452,33 +469,102 @@ export class Connection {
     return this.closed || this.#aborted;
   }
 
-  /** Sends a copy of the bytes. */
-  sendBytes(from: Uint8Array, start: number, end: number): void {
+  /** Call before whole replies are written. Returns false if they are to be discarded. */
+  #beginReplies(): boolean {
     this.noteActivity();
     this.beforeSend?.();
-    if (!this.#isSilent()) this.output.write(from, start, end - start);
+    if (this.#isSilent()) return false;
+    assert(!this.#isAmidReply, 'no reply begins inside another');
+    return true;
   }
 
-  /** Queues a message or short reply until pubsub/posts.ts flushes it, or until the next ordinary write. */
-  post(text: Text, posts: { note(connection: Connection): void }): void {
-    this.noteActivity();
-    this.beforeSend?.();
-    if (!this.#isSilent() && this.output.post(text)) posts.note(this);
+  /** Sends a copy of whole replies. */
+  sendBytes(from: Uint8Array, start: number, end: number): void {
+    if (this.#beginReplies()) this.#output.write(from, start, end - start);
+  }
+
+  /** Queues whole replies until pubsub/posts.ts flushes them, or until the next ordinary write. */
+  post(text: Text, posts: Flusher): void {
+    if (this.#beginReplies() && this.#output.post(text)) posts.note(this);
   }
 
   /** Sends an immutable reply, the last of this turn. Returns false without sending if output is pending. */
   answerAtOnce(reply: Buffer): boolean {
-    this.beforeSend?.();
-    return this.#isSilent() || this.output.sendAtOnce(reply);
+    return !this.#beginReplies() || this.#output.sendAtOnce(reply);
   }
 
   flushPosts(): boolean {
-    return this.output.flushPosts();
+    return this.#output.flushPosts();
   }
 
-  /** Sends the reply of a command that the acceptor has answered. */
+  /** Sends whole replies. */
   reply(pieces: readonly (Buffer | Reference)[], muted = this.muted): void {
-    this.#sendAll(pieces, muted);
+    if (muted || pieces.length === 0) this.noteActivity();
+    else if (this.#beginReplies()) {
+      this.#output.writeAll(pieces);
+      return;
+    }
+    releaseReferences(pieces);
+  }
+
+  /** Whether the output so far ends inside a reply. Only `send` and `sendPieces` may continue it. */
+  get isAmidReply(): boolean {
+    return this.#isAmidReply;
+  }
+
+  /** Sends a payload and the values it references. It may begin inside a reply, and with `isUnfinished` ends in one. */
+  send(part: Part, isUnfinished: boolean, muted = this.muted): void {
+    if (muted || this.#isSilent()) {
+      releaseReferences(part.references);
+      return;
+    }
+    this.noteActivity();
+    this.beforeSend?.();
+    if (part.references.length === 0) this.#output.write(part.from, part.start, part.end - part.start);
+    else this.#output.writePart(part);
+    this.#setAmidReply(isUnfinished);
+  }
+
+  /** Like `send`, for chunks that do not change. */
+  sendPieces(pieces: readonly (Buffer | Reference)[], isUnfinished: boolean, muted = this.muted): void {
+    this.noteActivity();
+    if (muted || this.#isSilent()) {
+      releaseReferences(pieces);
+      return;
+    }
+    this.beforeSend?.();
+    this.#output.writeAll(pieces);
+    this.#setAmidReply(isUnfinished);
+  }
+
+  #setAmidReply(isAmidReply: boolean): void {
+    this.#isAmidReply = isAmidReply;
+    const pushes = this.#pushes;
+    if (pushes === undefined || isAmidReply) return;
+    this.#pushes = undefined;
+    this.#output.writeAll(pushes.take());
+  }
+
+  /** Like `post`, for output that answers no request. It waits for the end of a reply that is partly sent. */
+  push(text: Text, posts: Flusher): void {
+    if (!this.#isAmidReply || this.#isSilent()) {
+      this.post(text, posts);
+      return;
+    }
+    this.#pushes ??= new WaitingPushes(this.#output);
+    this.#pushes.add(text);
+    // The flush checks the output limit.
+    posts.note(this);
+  }
+
+  /** Like `push`, for chunks that do not change. Many of them are written over several event-loop iterations. */
+  pushPieces(pieces: readonly (Buffer | Reference)[]): void {
+    if (!this.#isAmidReply || this.#isSilent()) {
+      this.reply(pieces, false);
+      return;
+    }
+    this.#pushes ??= new WaitingPushes(this.#output);
+    for (const piece of pieces) this.#pushes.addPiece(piece);
   }
 
   /** Stops reading, and closes the connection once the current reply is sent. */
@@ -486,29 +572,13 @@ export class Connection {
     this.endsAfterReply = true;
     this.hold();
     this.input = undefined;
-    setImmediate(() => this.output.end());
+    setImmediate(() => this.#output.end());
   }
 
-  /** Sends a payload and the values it references. */
-  send(part: Part, muted = this.muted): void {
-    if (muted || this.#isSilent()) {
-      releaseReferences(part.references);
-      return;
-    }
-    this.noteActivity();
-    this.beforeSend?.();
-    if (part.references.length === 0) this.output.write(part.from, part.start, part.end - part.start);
-    else this.output.writePart(part);
-  }
-
-  #sendAll(pieces: readonly (Buffer | Reference)[], muted: boolean): void {
-    this.noteActivity();
-    if (!muted && !this.#isSilent()) {
-      if (pieces.length !== 0) this.beforeSend?.();
-      this.output.writeAll(pieces);
-      return;
-    }
-    releaseReferences(pieces);
+  /** Releases all unsent output after a disconnect. */
+  abandonOutput(): void {
+    this.#pushes?.drop();
+    this.#output.abandon();
   }
 }
 

@@ -21,11 +21,21 @@ export interface Part {
   readonly isOwn?: boolean;
 }
 
+/**
+ * Whether a part that completes `count` replies ends inside a further one. Neither a shard (engine/job/resume.ts) nor a
+ * bundle from another group puts the start of an unfinished reply behind a finished one.
+ */
+export function endsAmidReply(count: number, isLast: boolean): boolean {
+  return count === 0 && !isLast;
+}
+
 export class Exchange {
   readonly id: number;
   /** Number of replies expected, and number received so far. */
   readonly count: number;
   answered = 0;
+  /** The last part has ended inside a reply. Of no meaning with `parts`, which leave together. */
+  isAmidReply = false;
   /** Shards whose final record is outstanding: bit k for shard k, in two words. */
   #low: number;
   #high: number;

@@ -12,8 +12,9 @@ export interface UnreadWatch {
 }
 
 export interface Unread {
-  /** Unsent bytes, and how many of them occupy buffer memory. */
+  /** Bytes that wait for the client to read. */
   readonly pending: number;
+  /** Those of them that occupy buffer memory, and the pushes that wait for a reply. */
   readonly buffered: number;
   /** Total bytes that the client has consumed. */
   readonly taken: number;
@@ -26,13 +27,14 @@ export function exceedsOutputLimit(
   { hardBytes, softBytes, softSeconds }: Config['clientOutputBufferLimit']['pubsub'],
   now: number,
 ): boolean {
-  if (pending === 0) {
+  if (pending === 0 && buffered === 0) {
     watch.stalledSince = 0;
     watch.aboveSince = 0;
     return false;
   }
   if (hardBytes > 0 && buffered > hardBytes) return true;
-  if (taken !== watch.taken || watch.stalledSince === 0) {
+  if (pending === 0) watch.stalledSince = 0;
+  else if (taken !== watch.taken || watch.stalledSince === 0) {
     watch.taken = taken;
     watch.stalledSince = now;
   }

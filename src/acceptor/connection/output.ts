@@ -17,6 +17,7 @@ import {
 } from '../shards/reference.js';
 import { chunksOf, type Part } from './exchange.js';
 import { Outbox } from './outbox.js';
+import type { UnreadWatch } from './output-limit.js';
 import type { Text } from './slab.js';
 import { type ByteRange, WRITE_MAX, type WritePool } from './write-pool.js';
 
@@ -32,6 +33,13 @@ interface LongValue {
   readonly reference: Reference;
   sent: number;
 }
+
+/** What all code but connection.ts may use. None of it adds bytes. */
+export type OutputState = UnreadWatch &
+  Pick<
+    Output,
+    'pending' | 'buffered' | 'withheld' | 'pieces' | 'isLate' | 'isDrained' | 'whenDrained' | 'delay' | 'lose'
+  >;
 
 export class Output {
   #socket: OutputSocket;
@@ -78,9 +86,12 @@ export class Output {
     return this.#socket.writableLength + this.#waitingBytes + this.#outbox.size;
   }
 
-  /** Pending bytes that occupy buffer memory. Referenced values do not count. */
+  /** Bytes of pushes that wait for a reply, counted by their queues. The client cannot read them, so they are not pending. */
+  withheld = 0;
+
+  /** Pending and withheld bytes that occupy buffer memory. Referenced values do not count. */
   get buffered(): number {
-    return this.pending - this.#referenced;
+    return this.pending - this.#referenced + this.withheld;
   }
 
   /** Number of queued chunks. */

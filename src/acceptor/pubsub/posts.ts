@@ -32,7 +32,7 @@ export class Posts {
     this.#onSent = onSent;
   }
 
-  /** Schedules a flush for a connection whose outbox was empty until now. */
+  /** Schedules a flush for a connection whose outbox was empty until now, or whose pushes wait for a reply. */
   note(connection: Connection): void {
     if (this.#waiting.push(connection) !== 1) return;
     this.#since = performance.now();

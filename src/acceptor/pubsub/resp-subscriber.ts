@@ -5,6 +5,8 @@
  */
 import type { Connection } from '../connection/connection.js';
 import { wholeOf } from '../connection/slab.js';
+import { WaitingPushes } from '../connection/waiting-pushes.js';
+import type { Reference } from '../shards/reference.js';
 import { bulkBytes, type Delivery, digitsOf, type Name, writeBulk, writeLength } from './delivery.js';
 import type { Posts } from './posts.js';
 import { type Subscriber, Subscriptions } from './registry.js';
@@ -16,7 +18,7 @@ const HEAD_BYTES = 4;
 /** Output during the client's EXEC. Confirmations belong inside its reply, and messages after it. */
 interface Held {
   readonly confirmations: Buffer[];
-  readonly messages: Buffer[];
+  readonly messages: WaitingPushes;
 }
 
 export class RespSubscriber implements Subscriber {
@@ -35,19 +37,28 @@ export class RespSubscriber implements Subscriber {
 
   take(delivery: Delivery): void {
     const text = delivery.text(this.isResp3);
-    if (this.#held === undefined) this.#connection.post(text, this.#posts);
-    else this.#held.messages.push(Buffer.from(text.bytes.subarray(text.start, text.end)));
+    if (this.#held === undefined) this.#connection.push(text, this.#posts);
+    else {
+      this.#held.messages.add(text);
+      // The flush checks the output limit.
+      this.#posts.note(this.#connection);
+    }
+  }
+
+  /** Whether a push would have to wait for the end of a reply. */
+  get isAmidReply(): boolean {
+    return this.#held !== undefined || this.#connection.isAmidReply;
   }
 
   /** Keeps all output back until `resume`. */
   hold(): Held {
-    this.#held ??= { confirmations: [], messages: [] };
+    this.#held ??= { confirmations: [], messages: new WaitingPushes(this.#connection.output) };
     return this.#held;
   }
 
   /** Returns the messages that were kept back. */
-  resume(): Buffer[] {
-    const messages = this.#held?.messages ?? [];
+  resume(): (Buffer | Reference)[] {
+    const messages = this.#held?.messages.take() ?? [];
     this.#held = undefined;
     return messages;
   }
@@ -73,7 +84,7 @@ export class RespSubscriber implements Subscriber {
       this.#held.confirmations.push(bytes);
       return;
     }
-    this.#connection.post(slab, this.#posts);
+    this.#connection.push(slab, this.#posts);
     this.#posts.hurry();
   }
 }

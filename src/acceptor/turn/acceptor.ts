@@ -128,7 +128,7 @@ export class Acceptor {
     if (connection.closed) return;
     connection.closed = true;
     connection.input = undefined;
-    connection.output.abandon();
+    connection.abandonOutput();
     this.#framing.forget(connection);
     this.intake.forget(connection);
     // Otherwise its replies would go to the next connection with this id.

@@ -17,7 +17,7 @@ import {
 } from '../../engine/layout/reply.js';
 import { readReferences } from '../../rings/messages/reply-records.js';
 import type { Connection } from '../connection/connection.js';
-import type { Part } from '../connection/exchange.js';
+import { endsAmidReply, type Part } from '../connection/exchange.js';
 import type { Gatherer } from '../connection/gather.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import { releaseReferences } from '../shards/reference.js';
@@ -79,7 +79,8 @@ export class ReplyDelivery {
     const count = halves[(record + REPLY_COUNT) >> 1] as number;
     this.#volume.noteReplies(count, end - start);
     const connection = id === INTERNAL ? undefined : this.#connection(id);
-    if (connection !== undefined && connection.exchanges.length === 0 && references.length === 0) {
+    const hasWholeReplies = connection !== undefined && count !== 0 && !connection.isAmidReply;
+    if (hasWholeReplies && connection.exchanges.length === 0 && references.length === 0) {
       if (!connection.muted) connection.sendBytes(port.engine.bytes, start, end);
       noteDelivered(connection, exchangeId, count, last);
       return;
@@ -96,7 +97,7 @@ export class ReplyDelivery {
     }
     const exchange = connection.find(exchangeId);
     if (exchange === undefined) {
-      connection.send(part);
+      connection.send(part, endsAmidReply(count, last));
       noteDelivered(connection, exchangeId, count, last);
       return;
     }

@@ -182,7 +182,9 @@ export class StagedExchanges {
     const { connection, exchange } = staged;
     if (connection.hasDelivered(exchange) || connection.find(exchange) !== undefined) return;
     this.#open(staged);
-    (connection.find(exchange) as Exchange).answered = connection.deliveredPart;
+    const opened = connection.find(exchange) as Exchange;
+    opened.answered = connection.deliveredPart;
+    opened.isAmidReply = connection.isAmidReply && connection.exchanges[0] === opened;
     connection.deliveredPart = 0;
   }
 

@@ -130,6 +130,8 @@ function subscribing(kind: TopicKind): Handler<Parts & ClusterParts> {
 export function dismissSubscribers(server: Parts & ClientParts): void {
   for (const { subscriber, connection, isSubscribed } of server.clients) {
     if (subscriber === undefined || !isSubscribed || connection.endsAfterReply) continue;
+    // Closing now would lose the SUNSUBSCRIBE. The next call finds this client again.
+    if (subscriber.isAmidReply) continue;
     for (const name of eachOldest(subscriber.subscriptions.shard)) {
       server.pubsub.unsubscribe(subscriber, 'shard', name);
       subscriber.confirm('sunsubscribe', name, countOf(subscriber, 'shard'));

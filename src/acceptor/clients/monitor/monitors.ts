@@ -174,7 +174,8 @@ export class Monitors {
 
   #send(): void {
     const pieces = [this.#lines.take()];
-    for (const { connection } of this.#monitors) if (!connection.endsAfterReply) connection.reply(pieces);
+    for (const { connection } of this.#monitors)
+      if (!connection.endsAfterReply && !connection.muted) connection.pushPieces(pieces);
   }
 
   readonly #flush = (): void => {

@@ -15,20 +15,25 @@ interface Run {
   chunks: LongText | undefined;
   /** The messages that follow the chunks, as latin1. Never empty. */
   recent: string;
+  /** Of all its messages. They count against the output limits. */
+  bytes: number;
 }
 
 export class InvalidationQueue {
   readonly #runs: Run[] = [];
+  readonly #connection: Connection;
   readonly #allocator: BlockAllocator;
 
-  constructor(allocator: BlockAllocator) {
+  constructor(connection: Connection, allocator: BlockAllocator) {
+    this.#connection = connection;
     this.#allocator = allocator;
   }
 
   add(message: string, after: Answering): void {
+    this.#connection.output.withheld += message.length;
     const run = this.#runs.at(-1);
     if (run?.after !== after) {
-      this.#runs.push({ after, chunks: undefined, recent: message });
+      this.#runs.push({ after, chunks: undefined, recent: message, bytes: message.length });
       return;
     }
     if (run.recent.length >= CHUNK_BYTES) {
@@ -37,15 +42,21 @@ export class InvalidationQueue {
       run.recent = '';
     }
     run.recent += message;
+    run.bytes += message.length;
   }
 
   /** Removes and returns the oldest run, if its reply has been sent. */
-  takeDue(connection: Connection): Run | undefined {
+  takeDue(): Run | undefined {
     const [first] = this.#runs;
-    return first !== undefined && connection.hasAnswered(first.after) ? this.#runs.shift() : undefined;
+    if (first === undefined || !this.#connection.hasAnswered(first.after)) return undefined;
+    this.#connection.output.withheld -= first.bytes;
+    return this.#runs.shift();
   }
 
   drop(): void {
-    for (const { chunks } of this.#runs.splice(0)) chunks?.drop();
+    for (const { chunks, bytes } of this.#runs.splice(0)) {
+      chunks?.drop();
+      this.#connection.output.withheld -= bytes;
+    }
   }
 }

@@ -94,7 +94,7 @@ export class Tracking implements NoteReader {
   /** Turns tracking on or changes its options. In broadcast mode, existing prefixes are kept. */
   enable(client: Client, mode: TrackingMode, prefixes: readonly Name[]): void {
     const own = client.tracking?.prefixes ?? new Set<Name>();
-    const queue = this.#queues.get(client) ?? new InvalidationQueue(this.#options.allocator);
+    const queue = this.#queues.get(client) ?? new InvalidationQueue(client.connection, this.#options.allocator);
     this.#queues.set(client, queue);
     client.tracking = { ...mode, prefixes: own, caching: false, isBroken: false };
     for (const prefix of mode.broadcast && prefixes.length === 0 ? [''] : prefixes) {
@@ -202,35 +202,34 @@ export class Tracking implements NoteReader {
 
   #sendQueued(client: Client, queue: InvalidationQueue): void {
     const { connection } = client;
-    for (let run = queue.takeDue(connection); run !== undefined; run = queue.takeDue(connection)) {
+    for (let run = queue.takeDue(); run !== undefined; run = queue.takeDue()) {
       if (!this.#options.isResp3(client) || connection.endsAfterReply) {
         run.chunks?.drop();
         continue;
       }
-      // Unlike posts, a long reply is written over several event-loop iterations.
-      if (run.chunks !== undefined) connection.reply(run.chunks.end(), false);
-      this.#post(client, run.recent);
+      if (run.chunks !== undefined) connection.pushPieces(run.chunks.end());
+      this.#push(client, run.recent);
     }
   }
 
   /** RESP2 has no push messages, so a RESP2 client gets nothing. */
   #sendToSelf(client: Client, keys: Keys): void {
-    if (this.#options.isResp3(client)) this.#post(client, invalidationText(keys, true));
+    if (this.#options.isResp3(client)) this.#push(client, invalidationText(keys, true));
   }
 
   #sendToRedirect(client: Client, state: TrackingState, keys: Keys): void {
     const target = this.#options.clientById(state.redirect);
     if (target === undefined || target.connection.endsAfterReply) {
       state.isBroken = true;
-      if (this.#options.isResp3(client)) this.#post(client, brokenRedirectText(state.redirect));
+      if (this.#options.isResp3(client)) this.#push(client, brokenRedirectText(state.redirect));
       return;
     }
     const isResp3 = this.#options.isResp3(target);
-    if (isResp3 || target.isSubscribed) this.#post(target, invalidationText(keys, isResp3));
+    if (isResp3 || target.isSubscribed) this.#push(target, invalidationText(keys, isResp3));
   }
 
-  #post({ connection }: Client, text: string): void {
-    connection.post(wholeOf(Buffer.from(text, 'latin1')), this.#options.posts);
+  #push({ connection }: Client, text: string): void {
+    connection.push(wholeOf(Buffer.from(text, 'latin1')), this.#options.posts);
   }
 }
 

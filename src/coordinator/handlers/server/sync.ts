@@ -77,7 +77,7 @@ async function sync(context: CommandContext<Parts>): Promise<Answer> {
   const { server, client, connection, command } = context;
   const { isReplica, wantsSnapshotOnly, takesMarks, filter } = ANNOUNCED.get(client) ?? {};
   const isPartial = command.name === 'psync';
-  // Messages would land in the middle of the file.
+  // A program that downloads the file expects nothing before or after it.
   const getsMessages = client.isMonitor || client.isSubscribed || client.tracking !== undefined;
   if (getsMessages) return new Failure('ERR SYNC needs a connection of its own');
   // A replica whose PSYNC is refused tries SYNC.
@@ -133,17 +133,19 @@ async function sendSnapshot({ withSnapshot }: Parts, connection: Connection, pre
 
 async function sendDownload(connection: Connection, { size, chunks }: Download, preamble: string): Promise<void> {
   const mark = randomBytes(20).toString('hex');
-  connection.reply([Buffer.from(`${preamble}$${size ?? `EOF:${mark}`}\r\n`)]);
+  connection.sendPieces([Buffer.from(`${preamble}$${size ?? `EOF:${mark}`}\r\n`)], true);
   try {
     for await (const chunk of chunks) {
-      connection.reply([chunk]);
+      connection.sendPieces([chunk], true);
       if (!(await drained(connection))) throw new Error('the client has stopped reading');
     }
-    if (size === undefined) connection.reply([Buffer.from(mark)]);
+    if (size === undefined) connection.sendPieces([Buffer.from(mark)], true);
   } catch (error) {
     // An error reply would be taken for a part of the file.
     connection.socket.destroy();
     throw error;
+  } finally {
+    connection.sendPieces([], false);
   }
 }
 
