@@ -50,7 +50,7 @@ interface Mode {
 
 const MODES: Mode[] = [
   { name: 'no log', start: () => single({}) },
-  { name: 'a log and shards', start: () => single({ ...LOG, shards: 3 }) },
+  { name: 'a log and shards', start: () => single({ ...LOG, shards: 2 }) },
   { name: 'I/O threads', start: () => single({ ...THREADS, shards: 2 }, { node: NEW }), isSkipped: !existsSync(NEW) },
   { name: 'a follower', start: () => follower(1) },
   { name: 'two groups', start: () => forwarder(1), hasGroups: true },

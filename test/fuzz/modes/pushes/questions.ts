@@ -1,6 +1,7 @@
 /** Requests with long replies, and their data. Each leaves the data as it was, so its reply is always the same. */
 import { tagIn } from '../../../support/groups.js';
 import type { Word } from '../../../support/raw-client.js';
+import { ifThorough } from '../../../support/seed.js';
 import type { Reader } from './reader.js';
 
 /** With two groups, the node under test has the keys of NEAR, and forwards those of FAR. */
@@ -31,9 +32,9 @@ async function fill(client: Reader, tag: string): Promise<void> {
     ['SADD', `${tag}set`, ...items],
     ['HSET', `${tag}hash`, ...items.flatMap((item, i) => [i, item])],
     ['ZADD', `${tag}zset`, ...items.flatMap((item, i) => [i, item])],
-    ['JSON.SET', `${tag}json`, '$', JSON.stringify(items)],
+    ...ifThorough(['JSON.SET', `${tag}json`, '$', JSON.stringify(items)]),
     ['SET', `${tag}long`, items.join().repeat(8)],
-    ...times(KEYS, (i) => ['XADD', `${tag}stream`, `1-${i}`, 'field', items[i] as string]),
+    ...times(ELEMENTS / 20, (i) => ['XADD', `${tag}stream`, `1-${i}`, ...items.slice(20 * i, 20 * i + 20)]),
   );
 }
 
@@ -51,8 +52,7 @@ function onTag(tag: string): Word[][][] {
     [['ZRANGE', `${tag}zset`, 0, -1, 'WITHSCORES']],
     [['XRANGE', `${tag}stream`, '-', '+']],
     [['XREAD', 'BLOCK', 0, 'STREAMS', `${tag}stream`, 0]],
-    [['SORT_RO', `${tag}list`, 'ALPHA']],
-    [['JSON.GET', `${tag}json`]],
+    ...ifThorough([['SORT_RO', `${tag}list`, 'ALPHA']], [['JSON.GET', `${tag}json`]]),
     // With a log, a write takes the reads behind it along.
     [['SET', `${tag}written`, 1], range],
     [['MULTI'], range, ['GET', `${tag}long`], ['EXEC']],
@@ -69,13 +69,14 @@ export async function prepare(client: Reader, hasGroups: boolean): Promise<Quest
   await client.ask(['MSET', ...keysOf('').flatMap((key) => [key, `value of ${key}`])]);
   const withoutData = [
     [['ECHO', 'echo'.repeat(100_000)]],
-    [['COMMAND']],
+    ...ifThorough([['COMMAND']]),
     [['SUBSCRIBE', 'a', 'b'], ['UNSUBSCRIBE', 'a', 'b'], ['PING']],
     [['PUBLISH', 'unheard', 1]],
   ];
   const all = [
     ...withoutData,
-    ...tags.flatMap(onTag),
+    // Other modes cover the node's own keys, so a few of those are enough beside forwarded ones.
+    ...(hasGroups ? [...onTag(NEAR).slice(0, 6), ...onTag(FAR)] : onTag(NEAR)),
     [['MGET', ...keysOf('')]],
     [['MGET', `${NEAR}long`, ...keysOf('').slice(0, 300), `${FAR}long`]],
     [['KEYS', 'key:*']],
