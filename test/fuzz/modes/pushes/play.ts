@@ -32,7 +32,7 @@ function planOf(random: Random, all: readonly Question[], round: number): Plan {
   const main = all[round % all.length] as Question;
   const monitors = !main.usesData && random.chance(0.7);
   const allowed = all.filter(({ usesData }) => !monitors || !usesData);
-  const questions = Array.from({ length: random.pick([0, 0, 1, 2]) }, () => random.pick(allowed));
+  const questions = Array.from({ length: random.pick([0, 0, 0, 0, 1, 2]) }, () => random.pick(allowed));
   questions.splice(random.between(0, questions.length), 0, main);
   const tracking = random.pick<Tracking>(['none', monitors ? 'none' : 'keys', 'broadcast', 'redirect']);
   return {

@@ -67,6 +67,7 @@ export async function prepare(client: Reader, hasGroups: boolean): Promise<Quest
   const tags = hasGroups ? [NEAR, FAR] : [NEAR];
   for (const tag of tags) await fill(client, tag);
   await client.ask(['MSET', ...keysOf('').flatMap((key) => [key, `value of ${key}`])]);
+  await client.ask(...times(8, () => ['RPUSH', `${NEAR}digits`, ...times(10_000, (i) => i % 10)]));
   const withoutData = [
     [['ECHO', 'echo'.repeat(100_000)]],
     ...ifThorough([['COMMAND']]),
@@ -80,6 +81,8 @@ export async function prepare(client: Reader, hasGroups: boolean): Promise<Quest
     [['MGET', ...keysOf('')]],
     [['MGET', `${NEAR}long`, ...keysOf('').slice(0, 300), `${FAR}long`]],
     [['KEYS', 'key:*']],
+    // A job of few steps often ends before a push arrives. These have many, at little cost.
+    ...times(4, (i) => [['LRANGE', `${NEAR}digits`, i, -1]]),
   ];
   if (!hasGroups) {
     await client.ask(['FT.CREATE', 'index', 'PREFIX', 1, 'doc:', 'SCHEMA', 'n', 'NUMERIC', 'SORTABLE']);
