@@ -1,5 +1,5 @@
 import { connect } from 'node:http2';
-import { freePort } from '../support/ports.js';
+import { freePort } from '../../test/support/free-port.js';
 import { etcdCommand, type RunningServer, startServer } from '../support/servers.js';
 import { unaryCall } from './grpc.js';
 import { message } from './protobuf.js';

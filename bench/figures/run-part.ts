@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 // @ts-expect-error scripts are plain JavaScript
 import { LTS, programOf } from '../../scripts/ci/node-versions.mjs';
-import { onEnd } from '../support/children.js';
+import { onEnd } from '../../test/support/child.js';
 import { commitText } from '../support/machine.js';
 import type { JsonReport } from '../support/report.js';
 import { ROOT } from './files.js';

@@ -3,7 +3,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { onEnd } from '../support/children.js';
+import { onEnd } from '../../test/support/child.js';
 import { storeKeys } from '../support/drive.js';
 import { countText, formatNumber } from '../support/format.js';
 import { type LoadRun, lengthArgs, runLoad } from '../support/load.js';

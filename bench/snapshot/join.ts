@@ -1,8 +1,8 @@
 /** Measures the latency of a leader's clients while a new node catches up. */
 import { setTimeout as after } from 'node:timers/promises';
+import { freePort } from '../../test/support/free-port.js';
 import { burn } from '../support/burner.js';
 import { runLoad } from '../support/load.js';
-import { freePort } from '../support/ports.js';
 import { cpuSeconds } from '../support/process-stats.js';
 import { type Contestant, infoNumber, start } from './contestants.js';
 import type { Data } from './measure.js';

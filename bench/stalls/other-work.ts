@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { onEnd } from '../support/children.js';
+import { onEnd } from '../../test/support/child.js';
 import { encodeRequest } from '../support/requests.js';
 import { type Case, call, open } from './step-case.js';
 

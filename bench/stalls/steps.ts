@@ -1,7 +1,8 @@
 /** The longest step of commands with many keys, measured by probe.mjs. */
+
+import { freePort } from '../../test/support/free-port.js';
 import { countText } from '../support/format.js';
 import type { Metrics } from '../support/metrics.js';
-import { freePort } from '../support/ports.js';
 import { PROBE, probeOf } from '../support/read-probe.js';
 import { encodeRequest, keyOf, valueText } from '../support/requests.js';
 import { printProgress } from '../support/run.js';

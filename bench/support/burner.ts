@@ -1,6 +1,6 @@
 /** A process that only burns CPU time, to simulate a noisy neighbour. */
 import { spawn } from 'node:child_process';
-import { adopt, stopChild } from './children.js';
+import { adopt, stopChild } from '../../test/support/child.js';
 
 /** Length of each busy period. The sleep after it sets the duty cycle. */
 const WORK_MS = 2;

@@ -1,7 +1,7 @@
 /** Certificates for the servers of a benchmark. */
 import { rmSync } from 'node:fs';
 import { makeAuthority, writeFiles } from '../../test/support/certificates.js';
-import { onEnd } from './children.js';
+import { onEnd } from '../../test/support/child.js';
 
 /** Returns the TLS options for all servers and the path of the CA certificate. */
 export async function makeCertificates(): Promise<{ options: readonly string[]; tlsAuthority: string }> {

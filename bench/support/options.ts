@@ -2,7 +2,7 @@
  * Builds a benchmark's argument parser and help (with commander) from a description, an option table and an example.
  */
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { usePorts } from './ports.js';
+import { usePorts } from '../../test/support/free-port.js';
 
 export const HELP_COLUMNS = 110;
 
@@ -51,7 +51,7 @@ type ValuesOf<T> = { readonly [Name in keyof T]: ValueOf<T[Name]> };
 /** Every benchmark has these. */
 const COMMON = {
   smoke: { kind: 'flag', help: 'a tiny run to check that the benchmark works; its results are meaningless' },
-  ports: { kind: 'text', value: '<from-to>', help: 'ports for servers (default: any free ones)' },
+  ports: { kind: 'text', value: '<from-to>', help: 'ports for servers (default: free ones in 12000-21999)' },
   json: { kind: 'text', value: '<file>', help: 'write all samples' },
   markdown: { kind: 'text', value: '<file>', help: 'write the tables' },
   note: { kind: 'text', value: '<text>', help: 'add a note to the report, for example about background load' },

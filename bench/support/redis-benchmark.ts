@@ -1,6 +1,6 @@
 /** Runs redis-benchmark, parses its report, and measures its CPU time and the server's. */
 
-import { outputOf } from './children.js';
+import { outputOf } from '../../test/support/child.js';
 import { cpuSeconds, endedChildrenCpuSeconds } from './process-stats.js';
 
 const PROGRAM = 'redis-benchmark';

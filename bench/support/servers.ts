@@ -1,19 +1,15 @@
 /** Spawns servers on loopback and waits until they accept connections. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { Child, onEnd, stopChild } from '../../test/support/child.js';
+import { freePort } from '../../test/support/free-port.js';
 import { fileOf, type RedisPeer } from '../../test/support/installed.js';
-import { adopt, onEnd, stopChild } from './children.js';
-import { canConnect, freePort } from './ports.js';
 
-const READY = 'Ready to accept connections';
-const POLL_MS = 20;
-/** Generous, because the machine may be busy. It only catches hangs. */
-const START_LIMIT_MS = 120_000;
-/** Characters of a server's output that are kept for error messages. */
+const READY = /Ready to accept connections/;
+/** Characters of a server's output that are shown in error messages. */
 const TAIL_LENGTH = 2000;
 
 export interface RunningServer {
@@ -34,8 +30,8 @@ export interface ServerCommand {
   readonly file: string;
   /** `{port}` and `{port2}` are replaced by free ports, and `{dir}` by a temporary directory. */
   readonly args: readonly string[];
-  /** The readiness check: a text in its output (by default Redis's ready line), or a successful connection. */
-  readonly ready?: { readonly text: string } | 'connect';
+  /** The readiness check: a pattern in its output (by default Redis's ready line), or a successful connection. */
+  readonly ready?: RegExp | 'connect';
 }
 
 /** Redis or Valkey with persistence off. */
@@ -82,7 +78,7 @@ export function etcdCommand(name: string, peers: Readonly<Record<string, string>
     'initial-cluster-token': `bench-${process.pid}`,
   };
   const args = Object.entries(options).flatMap(([option, value]) => [`--${option}`, value]);
-  return { name, file: 'etcd', args, ready: { text: 'ready to serve client requests' } };
+  return { name, file: 'etcd', args, ready: /ready to serve client requests/ };
 }
 
 export async function startServer(command: ServerCommand): Promise<RunningServer> {
@@ -95,19 +91,16 @@ export async function startServer(command: ServerCommand): Promise<RunningServer
     arg.replace('{port}', String(port)).replace('{port2}', String(port2)).replace('{dir}', directory),
   );
   const started = performance.now();
-  const child = adopt(
-    spawn(command.file, args, { cwd: directory, env: environment(), stdio: ['ignore', 'pipe', 'pipe'] }),
-  );
-  const tail = { text: '' };
-  await waitUntilReady(child, command, port, tail);
+  const server = new Child(command.file, args, { cwd: directory, env: { NODE_OPTIONS: undefined } });
+  await server.started(command.ready === 'connect' ? port : (command.ready ?? READY), command.name);
   return {
     name: command.name,
-    pid: child.pid as number,
+    pid: server.pid,
     port,
     readyMs: performance.now() - started,
-    output: () => tail.text,
+    output: () => server.text.slice(-TAIL_LENGTH),
     stop: async () => {
-      await stopChild(child, 15_000);
+      await stopChild(server.child, 15_000);
       remove();
     },
   };
@@ -131,44 +124,4 @@ export async function withServers<T>(
   } finally {
     await Promise.all(servers.map((server) => server.stop()));
   }
-}
-
-/** Drops variables that would change the server's configuration. */
-function environment(): NodeJS.ProcessEnv {
-  return Object.fromEntries(
-    Object.entries(process.env).filter(([name]) => !name.startsWith('RINGSHARD_') && name !== 'NODE_OPTIONS'),
-  );
-}
-
-function waitUntilReady(
-  child: ChildProcess,
-  { name, ready = { text: READY } }: ServerCommand,
-  port: number,
-  tail: { text: string },
-): Promise<void> {
-  return new Promise((resolve, reject) => {
-    const poll = ready === 'connect' ? setInterval(() => void tryConnect(), POLL_MS) : undefined;
-    const settle = (done: () => void) => {
-      clearTimeout(timer);
-      clearInterval(poll);
-      done();
-    };
-    const fail = (why: string) => {
-      child.kill('SIGKILL');
-      settle(() => reject(new Error(`${name} ${why}\n${tail.text}`.trimEnd())));
-    };
-    const timer = setTimeout(() => fail('did not start in time'), START_LIMIT_MS);
-    const tryConnect = async () => {
-      if (await canConnect(port)) settle(resolve);
-    };
-    const onText = (text: string) => {
-      tail.text = (tail.text + text).slice(-TAIL_LENGTH);
-      if (ready !== 'connect' && tail.text.includes(ready.text)) settle(resolve);
-    };
-    for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', onText);
-    child.once('error', (error) => fail(`can't be started: ${error.message}`));
-    child.once('exit', (code, signal) => {
-      settle(() => reject(new Error(`${name} has ended (${code ?? signal})\n${tail.text}`.trimEnd())));
-    });
-  });
 }

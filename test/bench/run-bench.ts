@@ -41,7 +41,8 @@ export async function runBench<T extends object = object>(name: string, args: re
       file,
     ];
     const ran = await new Promise<Omit<Ran<T>, 'json'>>((resolve) => {
-      const options = { cwd: ROOT, timeout: LIMIT_MS, maxBuffer: 1 << 24 };
+      // Without this variable, the benchmark starts its servers as it does outside a test.
+      const options = { cwd: ROOT, env: { ...process.env, VITEST: undefined }, timeout: LIMIT_MS, maxBuffer: 1 << 24 };
       const child = execFile(process.execPath, all, options, (_error, stdout, stderr) => {
         resolve({ exitCode: child.exitCode ?? -1, stdout, stderr });
       });

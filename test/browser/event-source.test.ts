@@ -1,9 +1,7 @@
 /** Reconnection of an EventSource that was opened with a ticket. */
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import { pipeline } from 'node:stream';
-import { it } from 'vitest';
+import { it, onTestFinished } from 'vitest';
 import { describeBrowser, useBrowser } from '../support/browser.js';
+import { Link } from '../support/cluster/link.js';
 import { useHttpServer } from '../support/http-server.js';
 import { waitFor } from '../support/wait.js';
 
@@ -21,24 +19,19 @@ const OPEN = `(async () => {
 describeBrowser('an EventSource', () => {
   const browser = useBrowser();
   const http = useHttpServer({ shards: 1, requirepass: 's3cret' });
-  const sockets = new Set<Socket>();
-  const proxy = createServer((socket) => {
-    const server = connect(Number(new URL(http().url).port), '127.0.0.1');
-    pipeline(socket, server, socket, () => {});
-    sockets.add(socket);
-  });
 
   it('reconnects with its ticket', async () => {
-    await once(proxy.listen(0, '127.0.0.1').unref(), 'listening');
+    const link = await Link.open('browser', 'server', Number(new URL(http().url).port));
+    onTestFinished(() => link.close());
     browser.ignore(/./);
-    const { page } = await browser.visit(`http://127.0.0.1:${(proxy.address() as AddressInfo).port}/livez`);
+    const { page } = await browser.visit(`http://127.0.0.1:${link.port}/livez`);
     await page.evaluate(OPEN);
     const client = http().server.client();
     for (const time of [1, 2]) {
       await waitFor(async () => (await page.evaluate('window.opened')) === time);
       await waitFor(async () => ((await client.call('PUBLISH', 'news', String(time))) as number) > 0);
       await waitFor(async () => ((await page.evaluate('window.heard')) as string[]).includes(String(time)));
-      for (const socket of sockets) socket.destroy();
+      link.reset();
     }
   });
 });

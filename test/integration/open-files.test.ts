@@ -1,6 +1,4 @@
 /** Under a low open-file limit, clients must not use up the descriptors that the log needs. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -29,26 +27,12 @@ function connectMany(port: number, count: number): { readonly sockets: Socket[];
 it('reserves descriptors for the log and rejects excess clients', async () => {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-files-'));
   servers.later(() => rmSync(dir, { recursive: true, force: true }));
-  const [port, memcachedPort, httpPort] = [await freePort(), await freePort(), await freePort()];
-  const options = `--port ${port} --memcached-port ${memcachedPort} --memcached-udp-port 0 --http-port ${httpPort}`;
-  const log = '--appendonly yes --log-segment-size 1mb --shards 1 --bind 127.0.0.1';
-  const server = spawn('sh', [
-    '-c',
-    `ulimit -n 120; exec "$0" dist/main.js ${options} ${log} --dir "$1"`,
-    process.execPath,
-    dir,
-  ]);
-  const ended = once(server, 'close');
-  servers.later(async () => {
-    server.kill('SIGKILL');
-    await ended;
-  });
-  let output = '';
-  server.stdout.on('data', (text: Buffer) => {
-    output += text.toString();
-  });
-  await waitFor(() => output.includes('Ready to accept'), 100_000);
-  expect(output).toMatch(/Current maximum open files is 120. maxclients has been reduced to \d+ to compensate/);
+  const [memcachedPort, httpPort] = [await freePort(), await freePort()];
+  const ports = { 'memcached-port': memcachedPort, 'memcached-udp-port': 0, 'http-port': httpPort };
+  const node = ['sh', '-c', 'ulimit -n 120; exec "$0" "$@"', process.execPath];
+  const server = await servers.start({ ...ports, appendonly: 'yes', 'log-segment-size': '1mb', dir }, { node });
+  const { port } = server;
+  expect(server.output).toMatch(/Current maximum open files is 120. maxclients has been reduced to \d+ to compensate/);
   const writer = await RawClient.open(port);
   servers.later(() => writer.close());
   const [, most] = (await writer.call('CONFIG', 'GET', 'maxclients')) as [string, string];

@@ -2,7 +2,7 @@
  * Ports that stay free until a server starts. They and their default peer ports, 10000 higher, are below the ephemeral
  * range, so no outgoing connection can take them. Each process cycles through a range of its own.
  */
-import { createServer, type Server } from 'node:net';
+import { connect, createServer, type Server } from 'node:net';
 
 const FIRST = 12_000;
 const RANGES = 50;
@@ -19,6 +19,14 @@ let next = 0;
 export function portRange(): Promise<Range> {
   own ??= claimRange();
   return own;
+}
+
+/** Makes `from-to` this process's range. Returns false if that is invalid. */
+export function usePorts(range: string): boolean {
+  const [from = 0, to = 0] = (/^(\d+)-(\d+)$/.exec(range) ?? []).slice(1).map(Number);
+  if (from === 0 || to < from || to > 65_535) return false;
+  own = Promise.resolve([from, to]);
+  return true;
 }
 
 /** A process keeps a range by listening on the port before it. Vitest's worker ids would not do: they can repeat. */
@@ -38,6 +46,13 @@ export async function freePort(): Promise<number> {
     if (server !== undefined) return new Promise((resolve) => server.close(() => resolve(port)));
   }
   throw new Error(`no port from ${first} to ${last} is free`);
+}
+
+export function canConnect(port: number): Promise<boolean> {
+  const socket = connect(port, '127.0.0.1');
+  return new Promise<boolean>((resolve) => {
+    socket.on('connect', () => resolve(true)).on('error', () => resolve(false));
+  }).finally(() => socket.destroy());
 }
 
 /** Undefined if the port is taken. */

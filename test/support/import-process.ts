@@ -1,10 +1,7 @@
 /** `ringshard import` as a process, which `--follow` needs for its signals. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
-import type { Servers } from './servers.js';
 
-const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+import { ServerProcess } from './server-process.js';
+import type { Servers } from './servers.js';
 
 interface ImportProcess {
   /** The exit code and the last line. */
@@ -16,14 +13,12 @@ interface ImportProcess {
 }
 
 export function startImport(later: Servers['later'], ...args: readonly string[]): ImportProcess {
-  const child = spawn(process.execPath, [MAIN, 'import', ...args]);
-  let text = '';
-  for (const output of [child.stdout, child.stderr]) output.on('data', (more) => (text += more));
-  const ended = once(child, 'close').then(([code]) => `${code} ${text.trim().split('\n').at(-1)}`);
+  const child = new ServerProcess(['import', ...args]);
+  const ended = child.exited.then((code) => `${code} ${child.text.trim().split('\n').at(-1)}`);
   const stop = (): Promise<string> => {
-    child.kill('SIGINT');
+    child.signal('SIGINT');
     return ended;
   };
   later(stop);
-  return { ended, stop, text: () => text };
+  return { ended, stop, text: () => child.text };
 }

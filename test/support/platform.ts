@@ -10,3 +10,6 @@ export const HAS_SYMLINKS: boolean = !IS_WINDOWS;
 export const SYNCS_DIRECTORIES: boolean = !IS_WINDOWS;
 /** `sh`, `mkfifo` and their like. */
 export const HAS_POSIX_TOOLS: boolean = !IS_WINDOWS;
+
+/** False in the benchmarks and scripts that share these helpers. Their servers start as for users. */
+export const IS_TEST = process.env.VITEST !== undefined;

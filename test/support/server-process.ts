@@ -1,17 +1,15 @@
 /** A server in a process of its own, from dist/, on a free port of the loopback interface. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { Child } from './child.js';
 import { CODE_CACHE } from './code-cache/index.js';
 import { keepOutput } from './evidence.js';
 import { IO_THREAD_VARIABLES } from './io-threads.js';
-import { waitFor } from './wait.js';
+import { IS_TEST } from './platform.js';
 
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
 export const CHECKED_MAIN = fileURLToPath(new URL('./checked-main.mjs', import.meta.url));
 const READY = /Ready to accept connections.* on 127\.0\.0\.\d:(\d+)/;
-const START_MS = 100_000;
 
 /** Options as on the command line, without the dashes. */
 export type Options = Readonly<Record<string, string | number>>;
@@ -27,17 +25,7 @@ export interface Launch {
   readonly node?: Runtime;
 }
 
-const running = new Set<ChildProcess>();
-process.on('exit', () => {
-  for (const child of running) child.kill('SIGKILL');
-});
-
-export class ServerProcess {
-  readonly child: ChildProcess;
-  readonly exited: Promise<number | null>;
-  /** stdout and stderr so far. */
-  output = '';
-  errors = '';
+export class ServerProcess extends Child {
   port = 0;
 
   constructor(
@@ -48,49 +36,15 @@ export class ServerProcess {
   ) {
     const own = main === MAIN || main === CHECKED_MAIN ? IO_THREAD_VARIABLES : {};
     // A test that names a runtime, or sets NODE_OPTIONS, is about the start itself, and gets the one that users get.
-    const cache = node === process.execPath ? CODE_CACHE : {};
+    const cache = IS_TEST && node === process.execPath ? CODE_CACHE : {};
     const [program, ...words] = [node, main, args].flat();
-    this.child = spawn(program as string, words, {
-      env: { ...cleanEnvironment(), ...own, ...cache, ...env },
-      stdio: 'pipe',
-    });
-    running.add(this.child);
-    this.child.stdin?.end();
-    this.child.stdout?.on('data', (text: Buffer) => {
-      this.output += text.toString();
-    });
-    this.child.stderr?.on('data', (text: Buffer) => {
-      this.errors += text.toString();
-    });
-    this.exited = once(this.child, 'close').then(([code]) => {
-      running.delete(this.child);
-      keepOutput(`process-${this.pid}.log`, `${args.join(' ')}\n${this.output}${this.errors}`);
-      return code as number | null;
-    });
-  }
-
-  get pid(): number {
-    return this.child.pid as number;
-  }
-
-  get hasExited(): boolean {
-    return !running.has(this.child);
-  }
-
-  signal(signal: NodeJS.Signals): void {
-    this.child.kill(signal);
+    super(program as string, words, { env: { ...own, ...cache, ...env } });
+    void this.exited.then(() => keepOutput(`process-${this.pid}.log`, `${args.join(' ')}\n${this.text}`));
   }
 
   async ready(): Promise<void> {
-    await waitFor(() => this.hasExited || READY.test(this.output), START_MS);
-    const port = READY.exec(this.output)?.[1];
-    if (port === undefined) throw new Error(`the server did not start: ${this.output}${this.errors}`);
-    this.port = Number(port);
-  }
-
-  async kill(): Promise<void> {
-    if (!this.hasExited) this.child.kill('SIGKILL');
-    await this.exited;
+    await this.started(READY);
+    this.port = Number(READY.exec(this.text)?.[1]);
   }
 }
 
@@ -111,19 +65,12 @@ export async function startServer(
   { args = [], env = {}, node }: Launch = {},
 ): Promise<ServerProcess> {
   const off = { 'memcached-port': 0, 'http-port': 0 };
-  const given = Object.entries({ port: 0, bind: '127.0.0.1', ...off, shards: 1, ...options });
-  const words = given.flatMap(([name, value]) => [`--${name}`, String(value)]);
+  const words = argumentsOf({ port: 0, bind: '127.0.0.1', ...off, shards: 1, ...options });
   const server = new ServerProcess([...args, ...words], env, node);
-  try {
-    await server.ready();
-  } catch (error) {
-    await server.kill();
-    throw error;
-  }
+  await server.ready();
   return server;
 }
 
-/** The environment without the variables that set server options. */
-function cleanEnvironment(): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith('RINGSHARD_')));
+export function argumentsOf(options: Options): string[] {
+  return Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]);
 }

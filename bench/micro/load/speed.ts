@@ -9,7 +9,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { outputOf } from '../../support/children.js';
+import { outputOf } from '../../../test/support/child.js';
 import type { Unit } from '../../support/format.js';
 import { type LoadResult, lengthArgs, runLoad } from '../../support/load.js';
 import type { Metrics } from '../../support/metrics.js';

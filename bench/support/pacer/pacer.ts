@@ -1,7 +1,7 @@
 /** Sends GETs on a fixed schedule from another process, so that reading long replies in this one does not delay them. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { adopt, stopChild } from '../children.js';
+import { adopt, stopChild } from '../../../test/support/child.js';
 import type { Keys } from '../requests.js';
 
 export interface Pace {

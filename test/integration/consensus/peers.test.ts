@@ -4,8 +4,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { preamble } from '../../../src/consensus/peers/frame.js';
 import { ENTRY_HEADER } from '../../../src/rings/messages/log-entry.js';
-import { Link as NarrowLink } from '../../support/cluster/link.js';
-import { Link } from '../../support/peers/link.js';
+import { Link } from '../../support/cluster/link.js';
 import { appendOf, heartbeat, type TestNode, TestNodes } from '../../support/peers/nodes.js';
 import { waitFor } from '../../support/wait.js';
 
@@ -16,8 +15,8 @@ afterEach(() => nodes.end());
 async function overLink(options = {}): Promise<{ a: TestNode; b: TestNode; link: Link }> {
   const a = await nodes.node('a', options);
   const b = await nodes.node('b', options);
-  const link = nodes.add(await Link.to(b.address));
-  a.peers.setPeers([{ id: 'b', address: link.address }]);
+  const link = nodes.add(await Link.open('a', 'b', Number(b.address.split(':')[1])));
+  a.peers.setPeers([{ id: 'b', address: `127.0.0.1:${link.port}` }]);
   await waitFor(() => a.peers.isConnected('b'));
   return { a, b, link };
 }
@@ -107,7 +106,7 @@ describe('a connection that', () => {
   it('is dropped is reestablished', async () => {
     const { a, b, link } = await overLink();
     for (let round = 1; round <= 3; round++) {
-      link.cut();
+      link.reset();
       await waitFor(() => a.changes.length === 2 * round + 1);
       a.heartbeat('b', round);
       await waitFor(() => b.ticksFrom('a').includes(round));
@@ -131,9 +130,9 @@ describe('a connection that', () => {
   it('is half-open times out and is reestablished', async () => {
     const { a, b, link } = await overLink({ aliveMs: 20 });
     await waitFor(() => b.peers.isConnected('a'));
-    link.stall();
+    link.hold();
     await waitFor(() => a.changes.includes('-b'));
-    link.flow();
+    link.clear();
     await waitFor(() => a.changes.at(-1) === '+b');
     expect(a.lines.join()).toContain('nothing has been heard of it');
     a.heartbeat('b', 1);
@@ -150,7 +149,7 @@ describe('a connection that', () => {
 
   it('is stalled bounds its queue and reserves space for heartbeats', async () => {
     const { a, b, link } = await overLink({ queueBytes: 4_000_000, aliveMs: 100_000 });
-    link.stall();
+    link.hold();
     // Bytes in the kernel's socket buffer do not count toward the queue.
     let sent = 0;
     while (a.peers.counters.dropped === 0) a.peers.send([appendOf('a', 'b', ++sent, 1_000_000)]);
@@ -159,7 +158,7 @@ describe('a connection that', () => {
     expect(a.unreachable).toEqual(['b', 'b']);
     expect(a.peers.counters.dropped).toBe(2);
     expect(a.peers.forward('b', [new Uint8Array(1_000_000)])).toBe(false);
-    link.flow();
+    link.clear();
     await waitFor(() => b.ticksFrom('a').length === 1 && b.messages.length === sent);
     const indexes = b.messages.flatMap((one) => (one.type === 'append' ? [one.prevIndex] : []));
     expect(indexes).toEqual(indexes.map((_, i) => i));
@@ -170,7 +169,7 @@ describe('a connection that', () => {
 
 it('a frame beyond the queue limit is overtaken by heartbeats, reports its progress, and crowds out nothing', async () => {
   const [a, b] = [await nodes.node('a', { queueBytes: 1_000_000 }), await nodes.node('b')];
-  const link = nodes.add(await NarrowLink.open('a', 'b', Number(b.address.split(':')[1])));
+  const link = nodes.add(await Link.open('a', 'b', Number(b.address.split(':')[1])));
   a.peers.setPeers([{ id: 'b', address: `127.0.0.1:${link.port}` }]);
   await waitFor(() => a.peers.isConnected('b'));
   link.slow({ bytesPerSecond: 50_000 });

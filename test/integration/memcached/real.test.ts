@@ -1,19 +1,14 @@
 /** Compares replies with those of a real memcached, if installed. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { freePort } from '../../support/free-port.js';
 import { isInstalled } from '../../support/installed.js';
+import { memcached, type RealServer } from '../../support/load/real-servers.js';
 import { BINARY_CONVERSATIONS, binaryReplies } from '../../support/memcached-binary.js';
 import { CONVERSATIONS } from '../../support/memcached-cases.js';
 import { startMemcached } from '../../support/memcached-server.js';
 import type { ServerProcess } from '../../support/server-process.js';
 import { readToEnd } from '../../support/socket.js';
-import { waitFor } from '../../support/wait.js';
-
-const asRoot = process.getuid?.() === 0 ? ['-u', 'root'] : [];
 
 /** Sends the requests, half-closes, and reads until the server closes. */
 async function converse(port: number, said: string | Buffer): Promise<string> {
@@ -22,36 +17,23 @@ async function converse(port: number, said: string | Buffer): Promise<string> {
   return readToEnd(socket);
 }
 
-async function listens(port: number): Promise<boolean> {
-  const socket = connect(port, '127.0.0.1');
-  try {
-    await once(socket, 'connect');
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.destroy();
-  }
-}
-
 describe.runIf(isInstalled('memcached')).each([
   { shards: 1, dispatch: 'auto' },
   { shards: 3, dispatch: 'ring' },
 ])('compared with memcached ($shards shards, dispatch $dispatch)', (options) => {
-  let real: ChildProcess;
+  let real: RealServer;
   let server: ServerProcess | undefined;
   let realPort = 0;
   let port = 0;
 
   beforeAll(async () => {
-    realPort = await freePort();
-    real = spawn('memcached', ['-p', String(realPort), '-U', '0', '-l', '127.0.0.1', '-t', '1', ...asRoot]);
+    real = await memcached('-t', '1');
     ({ process: server, port } = await startMemcached(options));
-    await waitFor(() => listens(realPort));
+    realPort = (await real.start()).port;
   });
 
   afterAll(async () => {
-    real.kill();
+    await real.stop();
     await server?.kill();
   });
 

@@ -10,6 +10,8 @@ export class Link {
   readonly from: string;
   readonly to: string;
   readonly port: number;
+  /** The number of connections that it has carried. */
+  connections = 0;
   readonly #server: Server;
   readonly #targetPort: number;
   /** Towards `to`, and back. */
@@ -38,6 +40,7 @@ export class Link {
       near.resetAndDestroy();
       return;
     }
+    this.connections++;
     const far = connect({ port: this.#targetPort, host: '127.0.0.1', allowHalfOpen: true, noDelay: true });
     this.#wires[0].carry(near, far);
     this.#wires[1].carry(far, near);
@@ -69,10 +72,15 @@ export class Link {
     for (const wire of this.#wires) wire.setSpeed(speed);
   }
 
-  /** Resets all connections, losing data in flight, and rejects new ones. */
+  /** Resets all connections, losing data in flight. */
+  reset(): void {
+    for (const socket of this.#sockets) socket.resetAndDestroy();
+  }
+
+  /** Like `reset`, and rejects new connections. */
   break(): void {
     this.#isBroken = true;
-    for (const socket of this.#sockets) socket.resetAndDestroy();
+    this.reset();
   }
 
   clear(): void {

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { freePort } from '../free-port.js';
 import { RawClient } from '../raw-client.js';
-import { type Options, ServerProcess } from '../server-process.js';
+import { argumentsOf, type Options, ServerProcess } from '../server-process.js';
 import { soon, waitFor } from '../wait.js';
 
 /** A node that does not answer within this time counts as down. */
@@ -180,8 +180,4 @@ export class ClusterNode {
     await waitFor(() => !this.isRunning);
     return this.process.exited;
   }
-}
-
-function argumentsOf(options: Options): string[] {
-  return Object.entries(options).flatMap(([name, value]) => [`--${name}`, String(value)]);
 }

@@ -1,11 +1,9 @@
 /** Redis, Valkey and memcached, where they are installed, on free ports of the loopback interface. */
 
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Child } from '../child.js';
 import { freePort } from '../free-port.js';
 import { fileOf, type RedisPeer } from '../installed.js';
 import { RawClient } from '../raw-client.js';
@@ -13,42 +11,40 @@ import { waitFor } from '../wait.js';
 
 const SLOTS = 16384;
 
-export class RealServer {
+export class RealServer extends Child {
   readonly port: number;
-  readonly #child: ChildProcess;
   readonly #folder: string;
 
-  constructor(program: string, port: number, args: readonly string[], folder: string) {
+  constructor(program: string, port: number, args: readonly string[]) {
+    const cwd = mkdtempSync(join(tmpdir(), 'ringshard-peer-'));
+    super(program, args, { cwd });
     this.port = port;
-    this.#folder = folder;
-    this.#child = spawn(program, args, { stdio: 'ignore', cwd: folder });
+    this.#folder = cwd;
   }
 
   async start(): Promise<this> {
-    await waitFor(() => canConnect(this.port));
+    await this.started(this.port);
     return this;
   }
 
   async stop(): Promise<void> {
-    this.#child.kill('SIGKILL');
-    if (this.#child.exitCode === null && this.#child.signalCode === null) await once(this.#child, 'exit');
+    // A child that Redis has forked for a save would keep these open.
+    for (const stream of this.child.stdio) stream?.destroy();
+    await this.kill();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 }
 
 export async function redisServer(peer: RedisPeer, ...options: readonly string[]): Promise<RealServer> {
   const port = await freePort();
-  const folder = mkdtempSync(join(tmpdir(), 'load-redis-'));
-  const usual = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--dir', folder];
-  return new RealServer(fileOf(peer), port, [...usual, ...options], folder);
+  return new RealServer(fileOf(peer), port, ['--port', String(port), '--bind', '127.0.0.1', '--save', '', ...options]);
 }
 
 /** TCP and UDP on one port. */
-export async function memcached(): Promise<RealServer> {
+export async function memcached(...options: readonly string[]): Promise<RealServer> {
   const port = await freePort();
-  const folder = mkdtempSync(join(tmpdir(), 'load-memcached-'));
-  const args = ['-p', port, '-U', port, '-l', '127.0.0.1', '-u', 'nobody', '-m', 64].map(String);
-  return new RealServer('memcached', port, args, folder);
+  const args = ['-p', port, '-U', port, '-l', '127.0.0.1', '-u', 'nobody', '-m', 64, ...options].map(String);
+  return new RealServer('memcached', port, args);
 }
 
 /** Makes a cluster of nodes that have started with --cluster-enabled: each gets an equal part of the slots. */
@@ -67,15 +63,4 @@ export async function joinCluster(nodes: readonly { readonly port: number }[]): 
   } finally {
     for (const client of clients) client.close();
   }
-}
-
-function canConnect(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(port, '127.0.0.1');
-    socket.on('error', () => resolve(false));
-    socket.on('connect', () => {
-      socket.destroy();
-      resolve(true);
-    });
-  });
 }
