@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Link } from './cluster/link.js';
-import { ClusterNode } from './cluster/node.js';
+import { ANSWER_MS, ClusterNode } from './cluster/node.js';
 import { ask, statusOf } from './groups.js';
 import { addressOf } from './growing.js';
 import type { Options } from './server-process.js';
@@ -19,7 +19,7 @@ export type Shape = 'peers' | number;
 
 export async function isReady(node: ClusterNode): Promise<boolean> {
   const response = await fetch(`http://127.0.0.1:${node.ports.http}/readyz`, {
-    signal: AbortSignal.timeout(2000),
+    signal: AbortSignal.timeout(ANSWER_MS),
   }).catch(() => undefined);
   await response?.arrayBuffer().catch(() => {});
   return response?.ok === true;

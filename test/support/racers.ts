@@ -26,8 +26,7 @@ async function startThree({ role, ...options }: Mode): Promise<UnitServer[]> {
   const ids = ['a', 'b', 'c'];
   const ports = await Promise.all(ids.map(() => freePort()));
   const peers = ids.map((id, i) => `${id}=127.0.0.1:${ports[i]}`).join(',');
-  // Long ticks, so that a busy machine causes no election.
-  const cluster = { clusterEnabled: true, peers, appendfsync: 'no', clusterTick: 200 };
+  const cluster = { clusterEnabled: true, peers, appendfsync: 'no' };
   const nodes = await Promise.all(ids.map((nodeId) => UnitServer.start({ ...cluster, ...options, nodeId })));
   const logOf = ({ server }: UnitServer) => server.parts.replication();
   const hasRole = (node: UnitServer) => logOf(node)?.status?.role === role;

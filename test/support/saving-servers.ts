@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { type CreateServerOptions, createServer, type EmbeddedServer } from 'ringshard';
 import { expect } from 'vitest';
 import { runTransfer } from '../../dist/cli/transfer/main.js';
+import { withTick } from './cluster/tick.js';
 import type { RedisPeer } from './installed.js';
 import { IO_THREAD_OPTIONS } from './io-threads.js';
 import { redisServer } from './load/real-servers.js';
@@ -44,7 +45,11 @@ export function useSavingServers(): SavingServers {
       return dir;
     },
     async start(options = {}) {
-      const server = await createServer({ ...IO_THREAD_OPTIONS, enableDebugCommand: 'yes', ...options });
+      const server = await createServer({
+        ...IO_THREAD_OPTIONS,
+        enableDebugCommand: 'yes',
+        ...withTick('clusterTick', { ...options }),
+      });
       servers.later(() => server.close());
       return { server, ...(await connect(server.url)) };
     },

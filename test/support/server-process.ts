@@ -2,6 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { Child } from './child.js';
+import { withTick } from './cluster/tick.js';
 import { CODE_CACHE } from './code-cache/index.js';
 import { keepOutput } from './evidence.js';
 import { IO_THREAD_VARIABLES } from './io-threads.js';
@@ -65,7 +66,7 @@ export async function startServer(
   { args = [], env = {}, node }: Launch = {},
 ): Promise<ServerProcess> {
   const off = { 'memcached-port': 0, 'http-port': 0 };
-  const words = argumentsOf({ port: 0, bind: '127.0.0.1', ...off, shards: 1, ...options });
+  const words = argumentsOf({ port: 0, bind: '127.0.0.1', ...off, shards: 1, ...withTick('cluster-tick', options) });
   const server = new ServerProcess([...args, ...words], env, node);
   await server.ready();
   return server;

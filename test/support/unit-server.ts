@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { Logger } from '../../dist/base/logger/index.js';
 import { configOf, LiveConfig } from '../../dist/config/index.js';
 import { Server } from '../../dist/lifecycle/server.js';
+import { withTick } from './cluster/tick.js';
 import { IO_THREAD_OPTIONS } from './io-threads.js';
 import { RawClient } from './raw-client.js';
 import { waitFor } from './wait.js';
@@ -35,9 +36,9 @@ export class UnitServer {
   static async start(options: Parameters<typeof configOf>[0]): Promise<UnitServer> {
     const dir = options?.dir ?? mkdtempSync(join(tmpdir(), 'ringshard-units-'));
     const ports = { port: 0, httpPort: 0, memcachedPort: 0, bind: ['127.0.0.1'] };
+    const given = withTick('clusterTick', { ...options, dir });
     const config = new LiveConfig(
-      configOf({ ...ports, ioThreads: 1, ...IO_THREAD_OPTIONS, shards: 4, busyReplyThreshold: 0, ...options, dir })
-        .config,
+      configOf({ ...ports, ioThreads: 1, ...IO_THREAD_OPTIONS, shards: 4, busyReplyThreshold: 0, ...given }).config,
     );
     return new UnitServer(await Server.start({ config, log: new Logger({ write: () => {} }), checked: true }));
   }

@@ -4,6 +4,7 @@
  */
 import { readdirSync } from 'node:fs';
 import { ClusterNode } from '../support/cluster/node.js';
+import { QUICK_FAILOVER } from '../support/cluster/tick.js';
 import { Diskless, type Shape } from '../support/diskless.js';
 import { type CacheOperation, findOldValue } from '../support/old-values.js';
 import { Random } from '../support/random.js';
@@ -17,7 +18,13 @@ const KEYS = 24;
 const WITNESSES = 400;
 const WITNESS_BYTES = 4000;
 const ANSWER_MS = 2500;
-const OPTIONS = { shards: 2, 'cluster-write-timeout': 1500, 'log-cache-size': '1mb', 'cluster-compare-interval': 2 };
+const OPTIONS = {
+  ...QUICK_FAILOVER,
+  shards: 2,
+  'cluster-write-timeout': 1500,
+  'log-cache-size': '1mb',
+  'cluster-compare-interval': 2,
+};
 const SET = "return redis.call('SET', KEYS[1], ARGV[1])";
 
 type Fault = (cluster: Diskless, nodes: ClusterNode[], random: Random) => unknown;

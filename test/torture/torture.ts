@@ -6,6 +6,7 @@
 
 import { LEADERLESS, servesLeaderless } from '../support/cluster/leaderless.js';
 import { ClusterNode } from '../support/cluster/node.js';
+import { QUICK_FAILOVER } from '../support/cluster/tick.js';
 import { Queues } from '../support/cluster/workload/queues.js';
 import { verify } from '../support/cluster/workload/verify.js';
 import { Workload } from '../support/cluster/workload/workload.js';
@@ -121,7 +122,14 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
   const random = new Random(seed);
   const leaderless = options.hasLeaderless === true ? { 'leaderless-database': LEADERLESS } : {};
   const limits = options.hasScripts === true ? SCRIPT_LIMITS : {};
-  const settings = { shards: 2, 'cluster-write-timeout': WRITE_TIMEOUT_MS, ...SHORT_LOGS, ...leaderless, ...limits };
+  const settings = {
+    ...QUICK_FAILOVER,
+    shards: 2,
+    'cluster-write-timeout': WRITE_TIMEOUT_MS,
+    ...SHORT_LOGS,
+    ...leaderless,
+    ...limits,
+  };
   ClusterNode.defaultMain = CHECKED_MAIN;
   const cluster = await subjectOf(options, settings, total);
   const kinds = new AllKinds(cluster);

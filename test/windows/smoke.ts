@@ -11,6 +11,7 @@ import { join, resolve } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, it } from 'node:test';
 import { Cluster } from '../support/cluster/cluster.js';
+import { TICK_MS } from '../support/cluster/tick.js';
 import { RawClient, type Word } from '../support/raw-client.js';
 import { type Launch, type Options, runProgram, ServerProcess, startServer } from '../support/server-process.js';
 import { waitFor } from '../support/wait.js';
@@ -146,7 +147,7 @@ it("swaps a test's server for an embedded one", async () => {
 });
 
 it('replaces a killed leader of three nodes, and sends it a snapshot when it is back', async () => {
-  const cluster = await Cluster.start(3, LOG, false);
+  const cluster = await Cluster.start(3, { ...LOG, 'cluster-tick': TICK_MS }, false);
   undo.push(() => cluster.end());
   const old = await cluster.leader();
   assert.equal(await call(old.ports.client, 'SET', 'first', 'write'), 'OK');

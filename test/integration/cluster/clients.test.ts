@@ -4,12 +4,13 @@ import { createCluster } from 'redis';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { RedisCli } from '../../support/cluster/redis-cli.js';
+import { QUICK_FAILOVER } from '../../support/cluster/tick.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { isInstalled } from '../../support/installed.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
 const TIMEOUT_MS = 120_000;
-const { cluster } = useCluster(3, { shards: 2, 'cluster-write-timeout': 1500 });
+const { cluster } = useCluster(3, { ...QUICK_FAILOVER, shards: 2, 'cluster-write-timeout': 1500 });
 
 interface Client {
   set(key: string, value: string): Promise<unknown>;

@@ -6,6 +6,7 @@ import { Cluster } from '../../support/cluster/cluster.js';
 import { LEADERLESS, servesLeaderless } from '../../support/cluster/leaderless.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
+import { QUICK_FAILOVER } from '../../support/cluster/tick.js';
 import { Groups, tagIn } from '../../support/groups.js';
 import { plain, type RawClient, request } from '../../support/raw-client.js';
 import { HANGS, SickDisk } from '../../support/sick-disk.js';
@@ -113,7 +114,12 @@ describe('in a group', () => {
   const disks = new Map<ClusterNode, SickDisk>();
 
   beforeAll(async () => {
-    cluster = await Cluster.make(3, { shards: 2, 'leaderless-database': LEADERLESS, 'cluster-redirect': 'never' });
+    cluster = await Cluster.make(3, {
+      ...QUICK_FAILOVER,
+      shards: 2,
+      'leaderless-database': LEADERLESS,
+      'cluster-redirect': 'never',
+    });
     for (const node of cluster.nodes) disks.set(node, new SickDisk(node));
     await cluster.begin();
     await servesLeaderless(cluster.nodes);
@@ -198,7 +204,7 @@ describe('in a group', () => {
 });
 
 it('a node whose own group is down still forwards to the others', LONG, async () => {
-  const groups = await Groups.start(2, { replicas: 2, options: { shards: 1, 'replace-after': 0 } });
+  const groups = await Groups.start(2, { replicas: 2, options: { ...QUICK_FAILOVER, shards: 1, 'replace-after': 0 } });
   try {
     const [node, other] = groups.nodes as [ClusterNode, ClusterNode];
     const [own, foreign] = [tagIn(0), tagIn(127)];

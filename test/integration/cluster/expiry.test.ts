@@ -21,7 +21,7 @@ const READS: Record<string, (key: string) => (string | number)[][]> = {
   script: (key) => [['EVAL_RO', "return redis.call('GET', ARGV[1])", 0, key]],
 };
 
-const { cluster, open } = useCluster(3, { shards: 2, 'cluster-tick': 200, 'cluster-write-timeout': 60_000 });
+const { cluster, open } = useCluster(3, { shards: 2, 'cluster-write-timeout': 60_000 });
 
 async function finds(client: RawClient, requests: (string | number)[][]): Promise<boolean> {
   let reply: unknown;

@@ -10,6 +10,7 @@ import { LEADERLESS, servesLeaderless } from '../../support/cluster/leaderless.j
 import { emptyDisk, statusOf } from '../../support/cluster/lost-disk.js';
 import { ClusterNode } from '../../support/cluster/node.js';
 import { ask, TRANSIENT_ERROR } from '../../support/cluster/retry.js';
+import { TICK_MS } from '../../support/cluster/tick.js';
 import { expectRefusals } from '../../support/leaderless-refusals.js';
 import { plain, type RawClient, request, type Word } from '../../support/raw-client.js';
 import { waitFor } from '../../support/wait.js';
@@ -179,7 +180,7 @@ it('survives kill -9 of each node, and needs no Raft leader', async () => {
 
 it('keeps its keys when all nodes are killed, and when one loses its disk', async () => {
   await Promise.all(cluster.nodes.map((node) => node.kill()));
-  for (const node of cluster.nodes) node.override({ 'cluster-tick': 50 });
+  for (const node of cluster.nodes) node.override({ 'cluster-tick': TICK_MS });
   await cluster.heal();
   await expectNextToken(a, b);
   await b.kill();

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 
 describe('links between nodes', () => {
-  const { cluster, open } = useCluster(3, { shards: 1, 'cluster-tick': 200, 'cluster-write-timeout': 60_000 });
+  const { cluster, open } = useCluster(3, { shards: 1, 'cluster-write-timeout': 60_000 });
 
   it('delay a write by the round trip and by its size', async () => {
     const client = await open(await cluster().leader());

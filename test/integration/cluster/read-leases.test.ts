@@ -2,6 +2,7 @@
 import { expect, it } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
+import { TICK_MS } from '../../support/cluster/tick.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { waitFor } from '../../support/wait.js';
 
@@ -38,8 +39,8 @@ it('a holder sees each acknowledged write, also one made while it was suspended'
 });
 
 it.each([
-  { 'cluster-read-leases': 'no', 'cluster-tick': 50 },
-  { 'cluster-read-leases': 'yes', 'cluster-tick': 100 },
+  { 'cluster-read-leases': 'no', 'cluster-tick': TICK_MS },
+  { 'cluster-read-leases': 'yes', 'cluster-tick': TICK_MS + 50 },
 ])('a node with %j gets none', async (options) => {
   const [node] = cluster().nodes;
   await node.terminate();
@@ -54,5 +55,5 @@ it.each([
     for (const other of others) if (await readsWithLease(other)) leases++;
     return leases >= 10;
   });
-  expect(node.output.includes('a shorter cluster-tick')).toBe(options['cluster-tick'] > 50);
+  expect(node.output.includes('a shorter cluster-tick')).toBe(options['cluster-tick'] > TICK_MS);
 });

@@ -9,8 +9,7 @@ import { waitFor } from '../../support/wait.js';
 
 const TIMEOUT_MS = 180_000;
 const TWO = { chosen: 2, write: 2, election: 3 };
-// Long ticks: a leader that steps down on a busy machine has no successor while the sites are apart.
-const { cluster, open } = useCluster(4, { shards: 1, 'write-quorum': 2, 'cluster-tick': 120 });
+const { cluster, open } = useCluster(4, { shards: 1, 'write-quorum': 2 });
 
 type Sites = [leader: ClusterNode, neighbour: ClusterNode, far: ClusterNode, farther: ClusterNode];
 

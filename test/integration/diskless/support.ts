@@ -13,9 +13,7 @@ export type Three = [ClusterNode, ClusterNode, ClusterNode];
 
 /** Does not start the nodes. They end with the test, and must have written no file. */
 export async function makeCluster(size: number, shape: Shape, options: Options = {}, hasProxies = false) {
-  // With one copy, a node that a busy machine stalls for a whole lease would lose its keys.
-  const tick = shape === 1 ? { 'cluster-tick': 100 } : {};
-  const cluster = await Diskless.make(size, shape, { ...tick, ...options }, hasProxies);
+  const cluster = await Diskless.make(size, shape, options, hasProxies);
   onTestFinished(async () => {
     const files = cluster.nodes.flatMap(({ directory }) => readdirSync(directory));
     await cluster.end();

@@ -6,6 +6,7 @@ import { type CreateServerOptions, createServer, type EmbeddedServer } from 'rin
 import { afterAll, expect, it, onTestFailed } from 'vitest';
 import type { GroupsDocument } from '../../../src/coordinator/partition/document.js';
 import { makeAuthority, writeFiles } from '../../support/certificates.js';
+import { TICK_MS } from '../../support/cluster/tick.js';
 import { freePort } from '../../support/free-port.js';
 import { tagIn } from '../../support/groups.js';
 
@@ -24,7 +25,7 @@ async function start(nodeId: string, options: CreateServerOptions): Promise<Embe
     // The default, the client port plus 10000, may be in use by an outgoing connection.
     clusterPort: await freePort(),
     // On a busy machine the long value delays heartbeats by more than the default election timeout.
-    ...{ clusterTick: 200, clusterWriteTimeout: 60_000 },
+    ...{ clusterTick: TICK_MS, clusterWriteTimeout: 60_000 },
     clusterSecret: 'the-secret-of-all-nodes',
     ...options,
     onLog: (line) => lines.push(`${nodeId} ${line.trimEnd()}`),

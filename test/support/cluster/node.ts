@@ -4,9 +4,10 @@ import { freePort } from '../free-port.js';
 import { RawClient } from '../raw-client.js';
 import { argumentsOf, type Options, ServerProcess } from '../server-process.js';
 import { soon, waitFor } from '../wait.js';
+import { withTick } from './tick.js';
 
-/** A node that does not answer within this time counts as down. */
-const ANSWER_MS = 2000;
+/** A node that does not answer within this time counts as down. A busy machine must not be enough for that. */
+export const ANSWER_MS = 10_000;
 
 export interface NodePorts {
   readonly client: number;
@@ -74,7 +75,7 @@ export class ClusterNode {
       'log-segment-size': '1mb',
       ...options,
     };
-    this.#args = argumentsOf(all);
+    this.#args = argumentsOf(withTick('cluster-tick', all));
   }
 
   /** Overrides some options for later starts. */
