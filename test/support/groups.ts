@@ -58,6 +58,12 @@ export async function settleMoves(nodes: readonly ClusterNode[]): Promise<void> 
   }, TIMEOUT_MS);
 }
 
+/** Repeats a handshake that has timed out, because no option extends its two seconds. */
+function meet(node: ClusterNode, other: ClusterNode): Promise<void> {
+  const again = (error: Error) => (error.message.endsWith('no answer') ? false : Promise.reject(error));
+  return waitFor(() => ask(node, 'GROUP', 'MEET', `127.0.0.1:${other.ports.client}`).then(() => true, again));
+}
+
 export class Groups {
   /** Nodes are named a1, b1, ... in the first group, a2, b2, ... in the second. */
   readonly groups: Cluster[] = [];
@@ -104,11 +110,8 @@ export class Groups {
     const first = await this.leader(0);
     for (const i of this.groups.keys()) {
       const leader = await this.leader(i);
-      await ask(
-        leader,
-        'GROUP',
-        ...(i === 0 ? ['SPREAD', `${replicas}`] : ['MEET', `127.0.0.1:${first.ports.client}`]),
-      );
+      if (i === 0) await ask(leader, 'GROUP', 'SPREAD', `${replicas}`);
+      else await meet(leader, first);
       const { group } = await statusOf(leader);
       this.ids.push(group);
       await this.until(({ groups }) => groups.some(({ id, nodes }) => id === group && nodes.length !== 0), [leader]);

@@ -9,6 +9,7 @@ import { NEWEST_LEVEL } from '../../../src/config/commands/levels.js';
 import { Cluster } from '../../support/cluster/cluster.js';
 import { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
+import { QUICK_FAILOVER } from '../../support/cluster/tick.js';
 import { verify } from '../../support/cluster/workload/verify.js';
 import { Workload } from '../../support/cluster/workload/workload.js';
 import { ifThorough } from '../../support/seed.js';
@@ -26,7 +27,7 @@ const servers = useServers();
 function start(node: ClusterNode, nodes: readonly ClusterNode[], options: Options = {}): void {
   const peers = nodes.map(({ id, ports }) => `${id}=127.0.0.1:${ports.peer}`).join(',');
   mkdirSync(node.directory, { recursive: true });
-  node.configure(peers, { shards: 2, 'cluster-write-timeout': 1500, ...options });
+  node.configure(peers, { ...QUICK_FAILOVER, shards: 2, 'cluster-write-timeout': 1500, ...options });
   node.start();
 }
 
