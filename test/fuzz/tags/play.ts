@@ -20,7 +20,7 @@ export interface Table {
   call(...words: Word[]): Promise<unknown>;
   advance(ms: number): void;
   /** Tokens that were granted, valid or not. */
-  readonly tokens: string[];
+  readonly tokens: { key: string; token: string }[];
 }
 
 type Move = (table: Table, key: string) => Promise<void> | void;
@@ -33,7 +33,10 @@ const tagWords = (tags: string[]) => (tags.length === 0 ? [] : ['TAGS', ...tags]
 
 function tokenFor({ random, model, tokens }: Table, key: string): string {
   const own = model.keys.get(key)?.lease?.token;
-  return own !== undefined && own !== NO_TOKEN && random.chance(0.7) ? own : (tokens.at(-random.between(1, 6)) ?? '1');
+  if (own !== undefined && own !== NO_TOKEN && random.chance(0.7)) return own;
+  // The model does not know an edited key's CAS id. Each shard counts its own, so another key's token may equal it.
+  const earlier = own === NO_TOKEN ? tokens.filter((granted) => granted.key === key) : tokens;
+  return earlier.at(-random.between(1, 6))?.token ?? '1';
 }
 
 async function check({ model, call }: Table, key: string): Promise<void> {
@@ -73,7 +76,7 @@ const lease: Move = async (table, key) => {
   const reply = (await call(...words, ...tags)) as string[];
   expect(reply).toEqual(expected);
   if (!wins) return;
-  tokens.push(reply[2] as string);
+  tokens.push({ key, token: reply[2] as string });
   model.lease(key, ms, tags, reply[2] as string, isStrict);
 };
 
