@@ -8,7 +8,7 @@
  * Next: output.ts.
  */
 
-import { assert, debugAssert } from '../../base/assert.js';
+import { debugAssert } from '../../base/assert.js';
 import { isAfter } from '../../base/serial-number.js';
 import type { ClientSocket } from '../../base/socket/client-socket.js';
 import type { Command } from '../../config/commands/table.js';
@@ -420,10 +420,9 @@ export class Connection {
     if (this.#isSilent()) {
       gatherer.drop(exchange);
     } else if (exchange.parts === undefined) {
-      assert(!this.#isAmidReply, 'an exchange ends with a whole reply');
+      this.#expectWholeReplies();
     } else {
-      this.#beginReplies();
-      const pieces = gatherer.finish(exchange, exchange.muted ? undefined : this.#output);
+      const pieces = gatherer.finish(exchange, this.#beginReplies() && !exchange.muted ? this.#output : undefined);
       if (pieces !== undefined) this.reply(pieces, exchange.muted);
     }
   }
@@ -457,9 +456,9 @@ export class Connection {
   }
 
   /** Sends an error in place of incomplete replies, and closes the connection. */
-  #abort(error: Buffer): void {
+  #abort(error?: Buffer): void {
     // A binary reply needs its request's opcode and opaque field. Inside a reply, the error would be taken for data.
-    if (this.isBinary?.(this) !== true && !this.#isAmidReply) this.reply([error], false);
+    if (error !== undefined && this.isBinary?.(this) !== true && !this.#isAmidReply) this.reply([error], false);
     this.#aborted = true;
     this.endAfterReply();
   }
@@ -473,9 +472,14 @@ export class Connection {
   #beginReplies(): boolean {
     this.noteActivity();
     this.beforeSend?.();
-    if (this.#isSilent()) return false;
-    assert(!this.#isAmidReply, 'no reply begins inside another');
-    return true;
+    return !this.#isSilent() && this.#expectWholeReplies();
+  }
+
+  /** In production a violation ends only this connection, whose client would take further bytes for the reply's rest. */
+  #expectWholeReplies(): boolean {
+    debugAssert(!this.#isAmidReply, 'no reply begins inside another');
+    if (this.#isAmidReply) this.#abort();
+    return !this.#isAmidReply;
   }
 
   /** Sends a copy of whole replies. */

@@ -18,8 +18,8 @@ const LOG = { appendonly: 'yes' };
 const THREADS = { 'io-threads': 2, 'io-threads-min-clients': 0 };
 /** I/O threads need this Node.js. */
 const NEW: string = programOf(26);
-/** A stall of the machine must cause no election and no time-out. */
-const PATIENT = { 'cluster-tick': 400, 'cluster-write-timeout': 60_000 };
+/** A stall of the machine must cause no time-out. */
+const PATIENT = { 'cluster-write-timeout': 60_000 };
 const servers = useServers();
 
 async function single(options: Options, launch?: Launch): Promise<number> {
