@@ -1,10 +1,10 @@
 /** Four nodes that write with two, as two sites of two. */
 import { expect, it } from 'vitest';
-import { runCluster } from '../../../src/cli/cluster/main.js';
 import { emptyDisk, saysAllVote, statusOf } from '../../support/cluster/lost-disk.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
+import { runProgram } from '../../support/server-process.js';
 import { waitFor } from '../../support/wait.js';
 
 const TIMEOUT_MS = 180_000;
@@ -27,11 +27,10 @@ async function sites(): Promise<Sites> {
   return [leader, ...all.others(leader.id)] as Sites;
 }
 
+/** In a process of its own: this one carries the links, which stand still while it computes. */
 async function command(node: ClusterNode, ...words: string[]): Promise<string> {
-  let text = '';
-  const add = (more: string) => (text += more);
-  await runCluster([`redis://127.0.0.1:${node.ports.client}`, ...words], {}, { out: add, error: add });
-  return text;
+  const { output, errors } = await runProgram(['cluster', `redis://127.0.0.1:${node.ports.client}`, ...words]);
+  return output + errors;
 }
 
 it('commits at home while the other site is cut off', { timeout: TIMEOUT_MS }, async () => {
