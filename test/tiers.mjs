@@ -75,8 +75,32 @@ export const QUICK_SERVERS = [
   ...filesIn('integration', 'cluster/formation leaderless load/hash'),
 ];
 
-/** What the gate runs after `npm test`. */
-export const GATE = [...allIn('simulation', 'released')];
+/** What the gate runs after `npm test`. With QUICK_SERVERS, it has real processes for each feature and kind of fault. */
+export const GATE = [
+  ...allIn('simulation', 'released'),
+  // The commands against their models and against Redis, their order, and pushes
+  ...filesIn('fuzz', 'fuzz blocking/blocking scripts/scripts tags/tags order/order redis/redis modes/pushes/pushes'),
+  // The features of one server
+  ...filesIn('integration', 'blocking json search/modes functions/stored units/long-scripts memory-limit miss-curve'),
+  ...filesIn('integration', 'io-threads unix-socket tls/redis memcached/real chat/chat load/trace'),
+  ...filesIn('integration/snapshots', 'backup follow'),
+  ...filesIn('browser', 'history'),
+  // The package, the manual's examples, other runtimes, and other people's libraries
+  ...filesIn('integration', 'readme workflow embed/package run-with-server runtimes'),
+  ...filesIn('integration/adapters', 'object local keyv semantic'),
+  ...filesIn('ecosystem', 'next-handlers programs'),
+  // The features of clusters
+  ...filesIn('integration/cluster', 'atomic-reads sentinel secret registers snapshots'),
+  ...filesIn('integration/groups', 'growing pipelines read-leases tls zones'),
+  // Faults of one server: a slow reader, a lost client, a crashed thread, a signal, damaged files, too few descriptors
+  ...filesIn('integration', 'backpressure disconnect crash stop snapshots/damaged-snapshots open-files'),
+  // kill -9, a full disk, and a wrong clock
+  ...filesIn('integration/durable', 'kill full-disk clock'),
+  // Faults of clusters: kills, partitions and pauses; a disk that hangs or is lost; slow links; a suspend
+  ...filesIn('integration/cluster', 'faults down empty-disk links suspend'),
+  // A silent machine, and the loss of nodes without disks
+  ...filesIn('integration', 'groups/silent diskless/one-copy'),
+];
 
 /** The tests that are about connections. The second tier runs them again on I/O threads. */
 export const CONNECTIONS = [
@@ -103,9 +127,12 @@ export const AREAS = {
 /** These take more than a minute, and begin first. */
 export const LONGEST = [
   ...filesIn('ecosystem', 'next'),
-  ...filesIn('fuzz', 'modes/modes restarts/restarts search/search'),
+  ...filesIn('fuzz', 'modes/modes modes/pushes/pushes restarts/restarts search/search'),
   ...filesIn('integration', 'adapters/invalidation full-server log-memory runtimes spare-memory'),
-  ...filesIn('integration', 'groups/guests snapshots/ways units/admission'),
+  ...filesIn(
+    'integration',
+    'diskless/copies diskless/one-copy groups/guests groups/zones snapshots/ways units/admission',
+  ),
   ...filesIn('integration/cluster', 'compression torture upgrade'),
   ...filesIn('integration/embed', 'runners testing threads'),
 ];

@@ -4,7 +4,6 @@ import { expect, it } from 'vitest';
 import type { Cluster } from '../../support/cluster/cluster.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
-import { QUICK_FAILOVER } from '../../support/cluster/tick.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { Queues } from '../../support/cluster/workload/queues.js';
 import { verify } from '../../support/cluster/workload/verify.js';
@@ -16,7 +15,7 @@ const A_WHILE_MS = 1000;
 const TIMEOUT_MS = 120_000;
 const SEED = 20261122;
 
-const { cluster, open } = useCluster(3, { ...QUICK_FAILOVER, shards: 2, 'cluster-write-timeout': 1500 });
+const { cluster, open } = useCluster(3, { shards: 2, 'cluster-write-timeout': 1500 });
 
 async function under(prefix: string, trouble: (cluster: Cluster) => Promise<void>): Promise<void> {
   const whole = cluster();
