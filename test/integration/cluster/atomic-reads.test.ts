@@ -30,16 +30,18 @@ it('reads see all of an MSET or DEL, or none of it', async () => {
       await client.call('DEL', ...KEYS);
     }
   });
-  /** For each read, the number of keys that it found with the first one's value. */
-  const counts = new Set<number>();
+  /** For each read, the number of keys that it found with the first one's value, or what a torn read was. */
+  const counts = new Set<number | string>();
   const read = async (node: ClusterNode, mode: string, words: readonly string[]) => {
     const client = await open(node);
     await client.call(mode);
     for (let i = 0; i < ROUNDS; i++) {
       const reply = await client.call(...words);
       // A slow machine may cause an election, and so errors.
-      if (typeof reply === 'number') counts.add(reply);
-      else if (Array.isArray(reply)) counts.add(reply.filter((value) => value === reply[0]).length);
+      const count = Array.isArray(reply) ? reply.filter((value) => value === reply[0]).length : reply;
+      if (typeof count !== 'number') continue;
+      const isWhole = count % KEYS.length === 0;
+      counts.add(isWhole ? count : `${node.id} ${mode} ${words[0]} with ${words.length - 1} keys: ${reply}`);
     }
   };
   const reads = [['MGET', ...KEYS], ['EXISTS', ...KEYS], ['EXISTS', ...KEYS, ...PADDING], ['DBSIZE']];

@@ -131,11 +131,14 @@ export class StagedReads {
   #askLeader(staged: StagedExchanges, isLeased: boolean, barrier: ReadBarrier): void {
     const { parked, leased } = this.#options;
     if (parked.startStaleRead() && parked.isEmpty) return;
-    const settle = this.#setAside(staged, (connection) => {
-      if (connection === undefined) return true;
-      if (isLeased && !leased.doubtful.has(connection.id)) return false;
-      return !(parked.acceptsStale(connection) || parked.isConfirmed(connection));
-    });
+    // Decided once for each connection: its data may cease to be fresh between the parts of a split read.
+    const asking = new Set<Connection>();
+    for (let i = 0; i < staged.count; i++) {
+      const { connection } = staged.at(i);
+      if (isLeased && !leased.doubtful.has(connection.id)) continue;
+      if (!parked.acceptsStale(connection) && !parked.isConfirmed(connection)) asking.add(connection);
+    }
+    const settle = this.#setAside(staged, (connection) => connection === undefined || asking.has(connection));
     if (settle === undefined) return;
     const senders: Connection[] = [];
     for (let i = 0; i < staged.count; i++) if (staged.at(i).isParked) senders.push(staged.at(i).connection);

@@ -69,6 +69,21 @@ it('does not park the reads of READONLY clients', async () => {
   expect(strict.takeBytes().toString()).toBe(REPLIES);
 });
 
+it('parks all parts of a split read or none, although the data ceases to be fresh meanwhile', () => {
+  const lookups = (): number => stack.ports.reduce((sum, { direct }) => sum + direct.commands, 0);
+  const shardsRead = new Set<number>();
+  for (let steady = 0; steady < 6; steady++) {
+    let asks = 0;
+    parked.acceptsStale = () => asks++ < steady;
+    const before = lookups();
+    stack.connect().send(request('EXISTS', ...stack.keyOfEach()));
+    stack.step();
+    shardsRead.add(lookups() - before);
+    parked.refuse(asked.at(-1) as number, 'CLUSTERDOWN nobody leads');
+  }
+  expect(shardsRead).toEqual(new Set([0, 2]));
+});
+
 it('needs no read index for commands without data, and preserves order', async () => {
   const another = stack.connect();
   another.send(Buffer.concat([request('PING'), request('ECHO', 'x')]));
