@@ -155,7 +155,7 @@ export class Driver {
       compare: (data) => this.snapshots.compare(data),
       applied: (index) => raft.advance({ type: 'applied', index }),
     });
-    this.#uncommitted = new Uncommitted(parts.lane);
+    this.#uncommitted = new Uncommitted(parts.lane, parts.monotonic);
     this.#proposer = new Proposer(settings, { ...parts, applier: this.applier, uncommitted: this.#uncommitted });
     this.leaderTime = new LeaderTime({
       ...parts,
@@ -373,7 +373,7 @@ export class Driver {
     this.sequencer.append();
     if (raft.lastIndex !== lastIndex || this.applier.index !== index) this.#serveCore(now);
     this.#publishBehind();
-    if (this.#uncommitted.release(this.#proposer.time)) this.#serveCore(now);
+    if (this.#uncommitted.release()) this.#serveCore(now);
     if (!this.applier.mayDelayWake) this.#wokenIndex = this.applier.index;
     this.snapshots.work(now);
     this.#publishLane(now);

@@ -45,6 +45,7 @@ export function reserveLane(bytes: number = CAPACITY_MAX): SharedArrayBuffer {
   memory.revokeAll();
   memory.noteClocks(wallLead());
   memory.uncommittedMs = Number.POSITIVE_INFINITY;
+  memory.stallsAt = Number.POSITIVE_INFINITY;
   return buffer;
 }
 
@@ -74,6 +75,7 @@ export class LaneMemory {
   readonly #wallLead: Flag;
   /** Index and time. */
   readonly #applied: BigInt64Array;
+  /** `uncommittedMs` and `stallsAt`. */
   readonly #uncommitted: Float64Array;
 
   constructor(buffer: SharedArrayBuffer) {
@@ -97,7 +99,7 @@ export class LaneMemory {
     this.#freshUntil = new Flag(this.words, FRESH_UNTIL);
     this.#wallLead = new Flag(this.words, WALL_LEAD);
     this.#applied = new BigInt64Array(buffer, APPLIED, 2);
-    this.#uncommitted = new Float64Array(buffer, UNCOMMITTED, 1);
+    this.#uncommitted = new Float64Array(buffer, UNCOMMITTED, 2);
   }
 
   get tail(): LogTail {
@@ -128,6 +130,17 @@ export class LaneMemory {
     this.#uncommitted[0] = timeMs;
     // An atomic operation, so that no later reading of the clock precedes the store.
     this.settled.add(0);
+  }
+
+  /** Consensus thread: when the commit of that entry counts as stalled (monotonicMs), or Infinity. */
+  set stallsAt(at: number) {
+    this.#uncommitted[1] = at;
+  }
+
+  /** Acceptor. The log's time would not do, because it jumps with the wall clock and when a test advances it. */
+  isCommitStalled(): boolean {
+    const at = this.#uncommitted[1] as number;
+    return at !== Number.POSITIVE_INFINITY && monotonicMs() > at;
   }
 
   /**

@@ -7,7 +7,12 @@ export function parkedReads(options: Partial<ParkedReadsOptions> = {}): ParkedRe
     ports: [],
     ask: () => {},
     publish: () => {},
-    lane: { hasLease: () => false, isFresh: () => true, uncommittedMs: Number.POSITIVE_INFINITY },
+    lane: {
+      hasLease: () => false,
+      isFresh: () => true,
+      isCommitStalled: () => false,
+      uncommittedMs: Number.POSITIVE_INFINITY,
+    },
     safeTime: new SafeTime([]),
     now: () => 0,
     arrivalOf: (connection) => connection?.lastRead ?? 0,

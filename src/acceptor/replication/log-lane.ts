@@ -179,7 +179,7 @@ export class LogLane implements LogRoute {
   isCurrent(): boolean {
     const nowMs = this.#options.now();
     if (!this.reads.isEmpty || this.readBarrier() !== 'acknowledged' || !this.hasLease(nowMs)) return false;
-    return !this.#safeTime.isBehind(neededOnLeader(nowMs, this.#options.lane.uncommittedMs));
+    return !this.#safeTime.isBehind(neededOnLeader(nowMs, this.#options.lane.isCommitStalled()));
   }
 
   /** What a read of any keys must see. */

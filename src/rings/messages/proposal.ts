@@ -24,6 +24,3 @@ export const PROPOSAL_STRICT = 4;
 
 /** No read waits for a commit that has taken this long, as during a long script or while a disk hangs. */
 export const COMMIT_STALLED_MS = 500;
-
-export const isCommitStalled = (nowMs: number, uncommittedMs: number): boolean =>
-  nowMs - uncommittedMs > COMMIT_STALLED_MS;

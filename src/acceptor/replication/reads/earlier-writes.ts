@@ -6,7 +6,6 @@
 
 import { ANY_KEY, reachedArguments, writtenArguments } from '../../../config/commands/reach.js';
 import type { LaneMemory } from '../../../rings/lane-memory.js';
-import { isCommitStalled } from '../../../rings/messages/proposal.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { Connection } from '../../connection/connection.js';
 import type { ShardPort } from '../../shards/shard-port.js';
@@ -22,8 +21,6 @@ export interface EarlierWritesOptions {
   readonly lane: LaneMemory;
   readonly proposals: Proposals;
   readonly connection: (id: number) => Connection | undefined;
-  /** The log's time. */
-  readonly now: () => number;
   readonly refusesWrites: () => boolean;
 }
 
@@ -49,8 +46,8 @@ export class EarlierWrites {
 
   /** Reads go on while the disk hangs or fails. */
   get #isStalled(): boolean {
-    const { lane, now, refusesWrites } = this.#options;
-    return refusesWrites() || isCommitStalled(now(), lane.uncommittedMs);
+    const { lane, refusesWrites } = this.#options;
+    return refusesWrites() || lane.isCommitStalled();
   }
 
   /** Notes the staged writes of the connections marked `goesToLog`, which the next proposal must have. */

@@ -10,7 +10,6 @@
 import { ANY_KEY, reachedArguments } from '../../../config/commands/reach.js';
 import { ARG_EXTERNAL, BATCH_DATABASE, BATCH_FLAGS, BATCH_REMOTE, FRAME_HEADER } from '../../../engine/layout/batch.js';
 import type { LaneMemory } from '../../../rings/lane-memory.js';
-import { isCommitStalled } from '../../../rings/messages/proposal.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import { eachStaged, someFrame, someHash } from './frame-keys.js';
@@ -66,7 +65,7 @@ export class LeasedReads {
   checkOnLeader(nowMs: number): void {
     const { lane, ports, safeTime } = this.#options;
     if (this.doubtful.size !== 0) this.doubtful.clear();
-    if (nowMs <= safeTime.ms || isCommitStalled(nowMs, lane.uncommittedMs)) return;
+    if (nowMs <= safeTime.ms || lane.isCommitStalled()) return;
     for (const port of ports) this.#doubtDue(port, nowMs, nowMs - safeTime.ms > TOLERANCE_MS);
   }
 

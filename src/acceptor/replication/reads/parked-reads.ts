@@ -37,7 +37,7 @@ export interface ParkedReadsOptions {
   /** Requests a read index for all reads up to this sequence number. */
   readonly ask: (number: number, isStrict: boolean) => void;
   /** While this node holds the lease, reads wait only for the shards to apply their commit rings. */
-  readonly lane: Pick<LaneMemory, 'hasLease' | 'isFresh' | 'uncommittedMs'>;
+  readonly lane: Pick<LaneMemory, 'hasLease' | 'isFresh' | 'uncommittedMs' | 'isCommitStalled'>;
   readonly safeTime: SafeTime;
   /** The log's time. */
   readonly now: () => number;
@@ -145,7 +145,7 @@ export class ParkedReads {
     const isLeased = barrier === 'acknowledged' && this.#lastAsked === undefined && lane.hasLease();
     const isLeading = isLeased || Number.isFinite(uncommittedMs);
     // A follower's clock is behind, and reaches the leader's time of this moment only with the read index.
-    const wantedMs = isLeading ? neededOnLeader(timeMs, uncommittedMs) : Number.POSITIVE_INFINITY;
+    const wantedMs = isLeading ? neededOnLeader(timeMs, lane.isCommitStalled()) : Number.POSITIVE_INFINITY;
     const safeMs = isLeading ? Math.min(timeMs, uncommittedMs) : 0;
     const isStrict = barrier === 'uncommitted' || (safeMs < wantedMs && safeTime.isBehind(Math.min(wantedMs, timeMs)));
     const neededMs = isStrict ? 0 : wantedMs;

@@ -7,7 +7,6 @@
 
 import { SAFE_TIME } from '../../../engine/layout/control.js';
 import { CONTROL } from '../../../engine/layout/memory.js';
-import { isCommitStalled } from '../../../rings/messages/proposal.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 
 /** A shard's `nextExpiry` is the end of a timer wheel's slot, which is this long. */
@@ -19,8 +18,8 @@ const WHEEL_TICK_MS = 64;
 export const TOLERANCE_MS = 10;
 
 /** The safe time that such a read needs on the leader. */
-export const neededOnLeader = (nowMs: number, uncommittedMs: number): number =>
-  isCommitStalled(nowMs, uncommittedMs) ? 0 : nowMs - TOLERANCE_MS;
+export const neededOnLeader = (nowMs: number, isCommitStalled: boolean): number =>
+  isCommitStalled ? 0 : nowMs - TOLERANCE_MS;
 
 export class SafeTime {
   readonly #ports: readonly ShardPort[];

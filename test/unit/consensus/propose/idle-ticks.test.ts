@@ -12,7 +12,7 @@ function leader(level = IDLE_LOG_LEVEL) {
   const raft = { role: 'leader', lastIndex: 1, propose: () => ++raft.lastIndex };
   const shard = { nextExpiry: Number.POSITIVE_INFINITY };
   const shards = [{ ...shard }, shard];
-  const uncommitted = new Uncommitted({ uncommittedMs: 0 });
+  const uncommitted = new Uncommitted({ uncommittedMs: 0, stallsAt: 0 }, () => 0);
   const parts = {
     raft,
     applier: { level, timeMs: 0 },

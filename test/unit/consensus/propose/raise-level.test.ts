@@ -17,7 +17,7 @@ function leader(maxLevels: Readonly<Record<string, number>>) {
     {
       raft: { role: 'leader', commit: 0, hasCommittedInTerm: true, status, propose } as unknown as RaftNode,
       applier: { level: 1, index: 0, timeMs: 0 } as Applier,
-      uncommitted: new Uncommitted({ uncommittedMs: 0 }),
+      uncommitted: new Uncommitted({ uncommittedMs: 0, stallsAt: 0 }, () => 0),
       shards: [],
       monotonic: () => 0,
       clock: new SteadyClock({ monotonic: () => 0, system: () => 0, publish: () => {} }),
