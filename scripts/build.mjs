@@ -3,7 +3,7 @@
  *
  *   --quick    a quick build of that engine is enough
  *   --dev      a development build is enough
- *   --to-run   skips the engine with assertions, which only tests need
+ *   --to-run   builds no engine only for tests, which need one with assertions
  *   --force    rebuilds everything
  *   --prepare  for npm's `prepare`, which skips this file in an unpacked package
  */

@@ -124,8 +124,10 @@ export const AREAS = {
   released: allIn('released'),
 };
 
-/** These take more than a minute, and begin first. */
+/** These are the longest of their projects, and begin first. */
 export const LONGEST = [
+  ...filesIn('integration', 'tour cluster/formation'),
+  ...filesIn('simulation', 'scripts/scripts diskless/diskless'),
   ...filesIn('ecosystem', 'next'),
   ...filesIn('fuzz', 'modes/modes modes/pushes/pushes restarts/restarts search/search'),
   ...filesIn('integration', 'adapters/invalidation full-server log-memory runtimes spare-memory'),
@@ -133,6 +135,6 @@ export const LONGEST = [
     'integration',
     'diskless/copies diskless/one-copy groups/guests groups/zones snapshots/ways units/admission',
   ),
-  ...filesIn('integration/cluster', 'compression torture upgrade'),
+  ...filesIn('integration/cluster', 'compression suspend torture upgrade'),
   ...filesIn('integration/embed', 'runners testing threads'),
 ];

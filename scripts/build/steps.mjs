@@ -29,8 +29,7 @@ const COMMIT = 'dist/commit.txt';
 /** By target of asconfig.json. */
 const ENGINES = {
   full: 'the engine with all optimizations, which takes about two minutes',
-  quick: 'the engine; "npm run build" makes a faster one',
-  checked: 'the engine with assertions',
+  quick: 'the engine with assertions',
   development: 'the engine for development',
 };
 
@@ -60,17 +59,20 @@ async function buildEngines({ variant, isForTests, compile = compileInChild }) {
     console.log(`Building ${ENGINES[target]}.`);
     return compile(engineArguments(target));
   };
-  if (variant === 'development') {
-    await update(`${STAMPS}/checked`, sources, variant, compiling(variant));
-    await update(`${STAMPS}/engine`, sources, variant, () =>
-      copyFileSync('dist/engine-checked.wasm', 'dist/engine.wasm'),
+  const buildChecked = (target) => update(`${STAMPS}/checked`, sources, target, compiling(target));
+  if (variant === 'full') {
+    await together(
+      update(`${STAMPS}/engine`, sources, variant, compiling(variant)),
+      isForTests && buildChecked('quick'),
     );
     return;
   }
-  await together(
-    update(`${STAMPS}/engine`, sources, variant, compiling(variant)),
-    isForTests && update(`${STAMPS}/checked`, sources, 'quick', compiling('checked')),
-  );
+  // One compilation serves both the server and the tests.
+  await update(`${STAMPS}/engine`, sources, variant, async () => {
+    await buildChecked(variant);
+    copyFileSync('dist/engine-checked.wasm', 'dist/engine.wasm');
+  });
+  if (isForTests) await buildChecked(variant);
 }
 
 function buildLoadEngine() {
