@@ -7,7 +7,9 @@ const MARK = 'devalue:';
 
 /** devalue would store it as its base class. Names are compared, since a test runner has its own Array, Map and so on. */
 function refuseSubclass(value: unknown): void {
-  const base = /^\[object (Array|Map|Set|Date|RegExp)]$/.exec(Object.prototype.toString.call(value))?.[1];
+  const base = /^\[object (\w*Array|ArrayBuffer|DataView|Map|Set|Date|RegExp)]$/.exec(
+    Object.prototype.toString.call(value),
+  )?.[1];
   const name = base && (value as object).constructor.name;
   if (name !== base) throw new TypeError(`typedSerializer cannot store a ${name}, which is a subclass of ${base}`);
 }

@@ -36,3 +36,8 @@ it('reads a view as 0.3.0 stored it, and stores one that 0.3.0 reads', () => {
   expect([...view]).toEqual([2, 3]);
   expect(stringify(view)).toBe('devalue:[["Uint8Array",1],["ArrayBuffer","AgM="]]');
 });
+
+it('refuses a subclass of a view, except Buffer', () => {
+  expect(() => stringify(new (class Embedding extends Float32Array {})(1))).toThrow('subclass of Float32Array');
+  expect(parse(stringify([Buffer.from('a'), Buffer.alloc(0)]))).toStrictEqual([Buffer.from('a'), Buffer.alloc(0)]);
+});
