@@ -2,7 +2,7 @@
  * `npm run dev -- [ARGUMENTS OF npm test]`: after each edit, makes a development build and runs those tests. Without
  * arguments it only builds. The engine's compiler stays loaded, because it is twice as fast once V8 has optimized it.
  */
-import { once } from 'node:events';
+import { once, setMaxListeners } from 'node:events';
 import { readdirSync, watch } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import asc from 'assemblyscript/asc';
@@ -29,11 +29,15 @@ async function compile(args) {
  * files, and loses those that an editor replaces.
  */
 function watchOnce(folder, edited) {
-  const watcher = watch(folder, (_, name) => IGNORED.test(name) || edited.abort()).on('error', () => edited.abort());
-  const inner = readdirSync(folder, { withFileTypes: true }).filter(
-    (one) => one.isDirectory() && !IGNORED.test(one.name),
-  );
-  return [watcher, ...inner.flatMap(({ name }) => watchOnce(`${folder}/${name}`, edited))];
+  try {
+    const onEvent = (_, name) => IGNORED.test(name) || edited.abort();
+    watch(folder, { signal: edited.signal }, onEvent).on('error', () => edited.abort());
+    for (const entry of readdirSync(folder, { withFileTypes: true }))
+      if (entry.isDirectory() && !IGNORED.test(entry.name)) watchOnce(`${folder}/${entry.name}`, edited);
+  } catch (error) {
+    // The folder has just been removed, which its parent's watcher reports.
+    if (error.code !== 'ENOENT') throw error;
+  }
 }
 
 async function buildAndTest(signal) {
@@ -52,8 +56,8 @@ async function buildAndTest(signal) {
 process.chdir(ROOT);
 for (;;) {
   const edited = new AbortController();
-  const watchers = WATCHED.flatMap((folder) => watchOnce(folder, edited));
+  setMaxListeners(0, edited.signal);
+  for (const folder of WATCHED) watchOnce(folder, edited);
   await Promise.all([once(edited.signal, 'abort'), buildAndTest(edited.signal)]);
-  for (const watcher of watchers) watcher.close();
   await sleep(SETTLE_MS);
 }

@@ -23,7 +23,8 @@ const INPUTS = [
 const NOT_OF_PROGRAM = /^src\/engine\/(?!layout\/)|^scripts\/(?!build|bundle|generate\.)/;
 /** It names the exact version of the optimizer too. */
 const COMPILER = 'node_modules/assemblyscript/package.json';
-const STAMPS = 'dist/.stamps';
+/** Not hidden, so that it goes when the outputs are removed by a wildcard. */
+const STAMPS = 'dist/stamps';
 const COMMIT = 'dist/commit.txt';
 
 /** By target of asconfig.json. */
