@@ -3,6 +3,7 @@
 /** The names of all commands. Any other first word is a config file. */
 export const COMMANDS: readonly string[] = [
   'serve',
+  'cache',
   'run',
   'load',
   'cluster',

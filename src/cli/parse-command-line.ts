@@ -23,17 +23,26 @@ import { type GivenOption, splitServeArguments } from './serve-arguments.js';
 import { suggestCommand, suggestFlag } from './suggestions.js';
 
 /** The aliases keep command lines written for the Redis and Valkey container images working. */
-const SERVE: readonly unknown[] = ['serve', 'redis-server', 'valkey-server'];
+const SERVE: readonly unknown[] = ['serve', 'cache', 'redis-server', 'valkey-server'];
+
+/** The defaults of `ringshard cache`, and those that it adds with `join`. */
+const CACHE: Partial<Config> = { maxmemoryPolicy: 'allkeys-lru' };
+const CACHE_CLUSTER: Partial<Config> = { ...CACHE, clusterStorage: 'memory', replicas: 1 };
+const FILE_NAMED_CACHE = "'cache' is taken as the config file of that name. For the command, rename the file";
+
+export interface ServeLine {
+  readonly kind: 'serve';
+  readonly config: Config;
+  /** The config file's absolute path, if there is a file. */
+  readonly file?: string;
+  /** The command's own defaults, if it has any. */
+  readonly defaults?: Partial<Config>;
+  /** For the server log. */
+  readonly warnings: readonly string[];
+}
 
 export type CommandLine =
-  | {
-      readonly kind: 'serve';
-      readonly config: Config;
-      /** The config file's absolute path, if there is a file. */
-      readonly file?: string;
-      /** For the server log. */
-      readonly warnings: readonly string[];
-    }
+  | ServeLine
   | { readonly kind: 'error'; readonly message: string }
   /** Help, version or a usage error: pass `args` to `explain` (program.ts). */
   | { readonly kind: 'explain'; readonly args: readonly string[] };
@@ -45,6 +54,11 @@ export function parseCommandLine(
   readFile: ReadFile = readTextFile,
   machine: Machine = thisMachine(),
 ): CommandLine {
+  // Earlier releases had no such command, and their command lines keep their meaning.
+  if (args[0] === 'cache' && isConfigFile('cache', readFile)) {
+    const line = parseCommandLine(['serve', ...args], environment, readFile, machine);
+    return line.kind === 'serve' ? { ...line, warnings: [FILE_NAMED_CACHE, ...line.warnings] } : line;
+  }
   try {
     const request = requestOf(args);
     if ('args' in request) return { kind: 'explain', args: request.args };
@@ -54,15 +68,25 @@ export function parseCommandLine(
         ? []
         : assignmentsOf(SERVE.includes(args[0]) ? readConf(file, readFile) : readConfOrHint(file, readFile));
     const flags = assignmentsOfFlags(request.options, readFile);
-    const dir = dirOf(flags) ?? (environment.RINGSHARD_DIR || dirOf(inFile));
+    const dir = lastWordOf('dir', flags) ?? (environment.RINGSHARD_DIR || lastWordOf('dir', inFile));
     const readInDir: ReadFile = (path) => readFile(dir === undefined ? path : resolveOptionPath({ dir }, path));
     const assignments = [...inFile, ...readEnvironment(environment, readInDir), ...flags];
     const hasFile = file !== undefined || request.options.some(isInclude);
-    const resolved = resolveConfig(assignments, machine, {}, hasFile);
+    const own = args[0] === 'cache' ? { defaults: lastWordOf('join', assignments) ? CACHE_CLUSTER : CACHE } : {};
+    const resolved = resolveConfig(assignments, machine, own.defaults, hasFile);
     const path = file === undefined || file === '-' ? {} : { file: resolve(machine.directory, file) };
-    return { kind: 'serve', ...resolved, ...path };
+    return { kind: 'serve', ...resolved, ...path, ...own };
   } catch (error) {
     if (error instanceof ConfigError) return { kind: 'error', message: `ringshard: ${error.message}` };
+    throw error;
+  }
+}
+
+function isConfigFile(path: string, readFile: ReadFile): boolean {
+  try {
+    return assignmentsOf(readConf(path, readFile)).length !== 0;
+  } catch (error) {
+    if (error instanceof ConfigError) return false;
     throw error;
   }
 }
@@ -91,7 +115,7 @@ function requestOf(args: readonly string[]): ServeRequest | { readonly args: rea
   const hint = named || operands.length < 2 ? '' : suggestCommand(operands[0] as string);
   if (hint !== '') throw new ConfigError('UNKNOWN_OPTION', `unknown command '${operands[0]}'${hint}`);
   // An explicit `serve` keeps a config file from being taken for a command. Without it, --help covers all commands.
-  const command = named || operands.length > 0 ? ['serve'] : [];
+  const command = named || operands.length > 0 ? [first === 'cache' ? first : 'serve'] : [];
   return { args: [...command, ...operands, ...flags] };
 }
 
@@ -115,7 +139,7 @@ function assignmentsOfFlags(options: readonly GivenOption[], readFile: ReadFile)
   const assignments: Assignment[] = [];
   for (const option of options) {
     const given = isInclude(option)
-      ? assignmentsOf(readIncluded(option.words, dirOf(assignments), readFile))
+      ? assignmentsOf(readIncluded(option.words, lastWordOf('dir', assignments), readFile))
       : [assignmentOf(option)];
     assignments.push(...given);
   }
@@ -135,7 +159,7 @@ function assignmentOf({ name, words }: GivenOption): Assignment {
   return { option, name, words, origin: { kind: 'flag' } };
 }
 
-/** The last `dir` assigned, unvalidated. It is needed to find files before the options are resolved. */
-function dirOf(assignments: readonly Assignment[]): string | undefined {
-  return assignments.findLast(({ option }) => option.name === 'dir')?.words[0];
+/** The last value assigned, unvalidated. `dir` and `join` are needed before the options are resolved. */
+function lastWordOf(name: 'dir' | 'join', assignments: readonly Assignment[]): string | undefined {
+  return assignments.findLast(({ option }) => option.name === name)?.words[0];
 }

@@ -33,6 +33,38 @@ export function defaultText(option: NamedOption): string {
 }
 
 const HELP_COLUMNS = 110;
+const CONFIG_FILE = "a file in redis.conf's syntax; - is standard input";
+
+const TOOLS: Readonly<Record<string, string>> = {
+  'run <command...>': 'Run a command with a server of its own, named by REDIS_URL.',
+  'load <url>': 'Put a Redis, memcached or HTTP server under load and measure it.',
+  'cluster <command>': 'Inspect a cluster and change its membership.',
+  'import <source>': "Put the keys of Redis's dump.rdb, or of a running server, into a server.",
+  'export <url> <file>': 'Write the keys of a running server to a dump.rdb.',
+  'backup <url> <directory>': 'Save snapshots of a running server or cluster.',
+  'restore <directory>': 'Put a backup into a running server or cluster.',
+  'script <command>': 'Run a Lua script.',
+  'log <command>': "Show a stopped server's log, or skip an entry that hangs its start.",
+};
+
+const EXAMPLES = `
+Examples:
+  ringshard cache --maxmemory 1gb         a cache on 127.0.0.1:6379
+  ringshard serve --appendonly yes        a store that keeps its data in this directory
+  ringshard run -- npm test               tests with a server of their own
+  ringshard serve --help                  all options of the server`;
+
+const CACHE_HELP = `
+Defaults:
+  --maxmemory-policy allkeys-lru          keep what was written or read lately
+  --cluster-storage memory --replicas 1   with --join: no disk, and one copy of each key
+
+Examples:
+  ringshard cache --maxmemory 1gb
+  ringshard cache --maxmemory 1gb --port 7000 --maxmemory-policy allkeys-lfu
+  ringshard cache --node-id a --port 7001 --join 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
+
+It takes all options of the server. See: ringshard serve --help`;
 
 export type Explanation =
   | { readonly kind: 'help'; readonly text: string }
@@ -65,54 +97,30 @@ function createProgram(): Command {
     .configureHelp({ helpWidth: HELP_COLUMNS });
   const serve = program.command('serve', { isDefault: true });
   addServe(serve);
-  // The following commands are declared only to be listed in the help; run.ts dispatches them.
-  program
-    .command('run')
-    .argument('<command...>')
-    .description('Run a command with a server of its own, named by REDIS_URL. See: ringshard run --help.');
-  program
-    .command('load')
-    .argument('<url>')
-    .description('Put a Redis, memcached or HTTP server under load and measure it. See: ringshard load --help.');
-  program
-    .command('cluster')
-    .argument('<command>')
-    .description('Inspect a cluster and change its membership. See: ringshard cluster --help.');
-  program
-    .command('import')
-    .argument('<source>')
-    .description(
-      "Put the keys of Redis's dump.rdb, or of a running server, into a server. See: ringshard import --help.",
-    );
-  program
-    .command('export')
-    .argument('<url>')
-    .argument('<file>')
-    .description('Write the keys of a running server to a dump.rdb. See: ringshard export --help.');
-  program
-    .command('backup')
-    .argument('<url>')
-    .argument('<directory>')
-    .description('Save snapshots of a running server or cluster. See: ringshard backup --help.');
-  program
-    .command('restore')
-    .argument('<directory>')
-    .description('Put a backup into a running server or cluster. See: ringshard restore --help.');
-  program.command('script').argument('<command>').description('Run a Lua script. See: ringshard script run --help.');
-  program
-    .command('log')
-    .argument('<command>')
-    .description("Show a stopped server's log, or skip an entry that hangs its start. See: ringshard log --help.");
-  // Append the default command's help, which is what most users want.
-  program.addHelpText('after', () => `\n${serve.helpInformation()}`);
-  return program;
+  addCache(program.command('cache'));
+  // These are declared only to be listed in the help; run.ts dispatches them.
+  for (const [usage, description] of Object.entries(TOOLS)) program.command(usage).description(description);
+  return program.helpCommand('help [command]', "Show a command's options.").addHelpText('after', EXAMPLES);
+}
+
+function addCache(cache: Command): void {
+  cache
+    .summary('Start a cache, which evicts keys when it is full.')
+    .description('Start a cache. This is `serve` with other defaults, which any option overrides.')
+    .usage('[config-file] [options]')
+    .argument('[config-file]', CONFIG_FILE)
+    .helpOption('-h, --help', 'show this')
+    .allowExcessArguments(false)
+    .addHelpText('after', CACHE_HELP)
+    .action(() => {});
 }
 
 function addServe(serve: Command): void {
   serve
+    .summary('Start a server, which refuses writes when it is full.')
     .description('Start the server. Flags override RINGSHARD_* variables, which override the config file.')
     .usage('[config-file] [options]')
-    .argument('[config-file]', "a file in redis.conf's syntax; - is standard input")
+    .argument('[config-file]', CONFIG_FILE)
     .helpOption('-h, --help', 'show this')
     .configureHelp({ helpWidth: HELP_COLUMNS })
     .allowExcessArguments(false);

@@ -9,7 +9,7 @@ import { argumentsOf } from './command-arguments.js';
 import { EXIT_USAGE, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
 
-/** The subcommands other than `serve`. */
+/** The subcommands other than `serve` and `cache`. */
 const TOOLS: Readonly<Record<string, (args: readonly string[]) => Promise<number>>> = {
   run: async (args) => (await import('./run-with-server/main.js')).runWithServer(args),
   load: async (args) => (await import('./load/main.js')).runLoad(args),
@@ -39,7 +39,7 @@ export async function run(given: readonly string[]): Promise<void> {
   const line = parseCommandLine(args);
   if (line.kind === 'serve') {
     const { serve } = await import('./serve.js');
-    await serve(line.config, line.file, line.warnings);
+    await serve(line);
     return;
   }
   const answer = line.kind === 'error' ? line : (await import('./program.js')).explain(line.args);

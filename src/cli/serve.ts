@@ -1,4 +1,4 @@
-/** `ringshard serve`: sets up the server log, the PID file and signal handlers, and starts the server. */
+/** `ringshard serve` and `cache`: sets up the server log, the PID file and signal handlers, and starts the server. */
 import { setEnvironmentData } from 'node:worker_threads';
 import { humanBytes } from '../base/human-bytes.js';
 import { isBug } from '../base/is-bug.js';
@@ -11,12 +11,13 @@ import { formatAddress } from '../rings/messages/peer-address.js';
 import { VERSION } from '../version.js';
 import { EXIT_RUNTIME, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
+import type { ServeLine } from './parse-command-line.js';
 import { PidFile } from './pid-file.js';
 import { raise } from './shared/signals.js';
 import { shrinkHeapWhenIdle } from './shrink-heap.js';
 import { StopSignals } from './stop-signals.js';
 
-export async function serve(config: Config, file: string | undefined, warnings: readonly string[]): Promise<void> {
+export async function serve({ config, file, warnings, defaults }: ServeLine): Promise<void> {
   // There is no host program, so the threads run the process's preloads too (bundle/start-thread.ts).
   setEnvironmentData('ringshard:standalone', true);
   let log: Logger;
@@ -34,7 +35,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
   process.on('uncaughtExceptionMonitor', (error) => log.bug('The server ends: the main thread has failed', error));
   for (const warning of warnings) log.warning(warning);
   const pidFile = new PidFile(config);
-  const live = new LiveConfig(config, { file });
+  const live = new LiveConfig(config, { file, defaults });
   const signals = new StopSignals({
     config: () => live.current,
     log,

@@ -47,6 +47,8 @@ export interface LiveConfigOptions {
   /** The config file that CONFIG REWRITE writes. */
   readonly file?: string | undefined;
   readonly machine?: Machine;
+  /** Defaults that the server was started with in place of the table's. CONFIG REWRITE always writes those options. */
+  readonly defaults?: Partial<Config> | undefined;
 }
 
 export class LiveConfig {
@@ -55,6 +57,7 @@ export class LiveConfig {
   readonly #values: Record<string, unknown>;
   readonly #file: string | undefined;
   readonly #machine: Machine;
+  readonly #defaults: Partial<Config>;
   readonly #listeners = new Map<OptionName, Set<ConfigListener<OptionName>>>();
 
   readonly #described = new Map<OptionName, () => Iterable<string>>();
@@ -70,7 +73,8 @@ export class LiveConfig {
   /** Rises whenever CONFIG SET has run. */
   version = 0;
 
-  constructor(config: Config, { file, machine = thisMachine() }: LiveConfigOptions = {}) {
+  constructor(config: Config, { file, machine = thisMachine(), defaults = {} }: LiveConfigOptions = {}) {
+    this.#defaults = defaults;
     this.#values = { ...config };
     this.current = this.#values as Config;
     this.#file = file;
@@ -266,7 +270,7 @@ export class LiveConfig {
     const isDefault = same(option, value, this.#defaultOf(option));
     // A computed default is written as its `auto` value, because it would differ on another machine.
     const lines = type.lines(isDefault && auto !== undefined && automatic === undefined ? auto : value);
-    return { name, lines, force: (force && !option.unlisted) || !isDefault };
+    return { name, lines, force: (force && !option.unlisted) || !isDefault || propertyOf(name) in this.#defaults };
   }
 
   #value(option: NamedOption): unknown {

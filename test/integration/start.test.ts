@@ -73,7 +73,7 @@ describe('start', () => {
   });
 
   it('shows options and version', async () => {
-    const help = await runProgram(['--help']);
+    const help = await runProgram(['serve', '--help']);
     expect(help.code).toBe(0);
     for (const option of ['--port', '--maxmemory', '--shards', '--dispatch', '--requirepass']) {
       expect(help.output).toContain(`  ${option} <`);

@@ -167,8 +167,8 @@ describe('help and version', () => {
     return line.kind === 'help' ? line.text : JSON.stringify(line);
   };
 
-  it.each([['--help'], ['-h'], ['help']])('%s shows the commands and the options of serve', (arg) => {
-    expect(help(arg)).toMatch(/^Usage: ringshard .*Commands:.*Network:\n {2}--port <port> .*Process:/s);
+  it.each([['--help'], ['-h'], ['help']])('%s shows the commands and examples', (arg) => {
+    expect(help(arg)).toMatch(/^Usage: ringshard .*Commands:.*cache .*Examples:.*ringshard serve --help/s);
   });
 
   it.each([[['serve', '--help']], [['help', 'serve']], [['redis.conf', '--help']], [['serve', '--port', '1', '-h']]])(
@@ -179,7 +179,7 @@ describe('help and version', () => {
   );
 
   it('lists effective options with their defaults, and omits the others', () => {
-    const text = help('--help').replace(/\s+/g, ' ');
+    const text = help('serve', '--help').replace(/\s+/g, ' ');
     expect(text).toContain(
       '--port <port> TCP port to listen on; any: a free one; 0: a free one, or none if tls-port or unixsocket is set (default: 6379)',
     );
@@ -198,5 +198,45 @@ describe('help and version', () => {
 
   it('lists every command', () => {
     for (const command of COMMANDS) expect(help('--help')).toMatch(new RegExp(`^ {2}${command} `, 'm'));
+  });
+});
+
+describe('cache', () => {
+  const JOIN = ['--node-id', 'a', '--join', '127.0.0.1:6379,127.0.0.1:6380,127.0.0.1:6381'];
+
+  it('differs from serve only in its policy', () => {
+    expect(config(['cache'])).toEqual({ ...config(['serve']), maxmemoryPolicy: 'allkeys-lru' });
+    expect(config(['cache', 'redis.conf'])).toMatchObject({ port: 1, maxmemoryPolicy: 'allkeys-lru' });
+  });
+
+  it('has no disk and one copy with join, from any source', () => {
+    const expected = { clusterStorage: 'memory', replicas: 1, maxmemoryPolicy: 'allkeys-lru' };
+    expect(config(['cache', ...JOIN])).toMatchObject(expected);
+    expect(config(['cache', '--node-id', 'a'], { RINGSHARD_JOIN: 'cache:6379' })).toMatchObject(expected);
+    expect(config(['serve', ...JOIN])).toMatchObject({ clusterStorage: 'disk', maxmemoryPolicy: 'noeviction' });
+  });
+
+  it('gives way to any option', () => {
+    const args = ['cache', ...JOIN, '--replicas', '3', '--cluster-storage', 'disk'];
+    const environment = { RINGSHARD_MAXMEMORY_POLICY: 'noeviction' };
+    expect(config(args, environment)).toEqual(config(['serve', ...args.slice(1)]));
+  });
+
+  it('is still a config file where there is one of that name', () => {
+    expect(parseCommandLine(['cache'], {}, () => 'port 7', machine)).toMatchObject({
+      config: { port: 7, maxmemoryPolicy: 'noeviction' },
+      warnings: [expect.stringContaining('rename')],
+    });
+    expect(parseCommandLine(['cache'], {}, () => '{"json": 1}', machine)).toMatchObject({
+      config: { maxmemoryPolicy: 'allkeys-lru' },
+    });
+  });
+
+  it.each(['--help', 'cache --help', 'help cache'])('%s fits a screen, and its examples are valid', (args) => {
+    const { text } = parse(args.split(' ')) as { text: string };
+    expect(text.split('\n').length).toBeLessThanOrEqual(30);
+    const examples = [...text.matchAll(/^ {2}ringshard (cache( \S+)*)/gm)];
+    expect(examples).not.toEqual([]);
+    for (const [, words] of examples) expect(config(`${words}`.split(' ')).maxmemoryPolicy).toMatch(/^allkeys/);
   });
 });
