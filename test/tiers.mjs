@@ -35,10 +35,10 @@ export const SLOW_UNITS = [
     'unit/engine',
     'database-memory deleted-memory eviction-sizes many-keys many-keys-amid-others memory memory-limit scan shared-budget tags tag-tracking',
   ),
-  ...filesIn('unit/engine', 'compression curve search/ranges'),
+  ...filesIn('unit/engine', 'compression curve eviction-recent search/ranges'),
   ...filesIn('unit/engine/bloom', 'commands payloads'),
   ...filesIn('unit/engine/dict', 'memory model versions'),
-  ...filesIn('unit/engine/hash', 'model'),
+  ...filesIn('unit/engine/hash', 'compression model'),
   ...filesIn('unit/engine/json', 'budget commands jobs memory model payloads'),
   ...filesIn('unit/engine/list', 'jobs model'),
   ...filesIn('unit/engine/search', 'meanwhile memory stem vectors'),
@@ -80,6 +80,8 @@ export const GATE = [
   ...allIn('simulation', 'released'),
   // The commands against their models and against Redis, their order, and pushes
   ...filesIn('fuzz', 'fuzz blocking/blocking scripts/scripts tags/tags order/order redis/redis modes/pushes/pushes'),
+  // What a full cache keeps
+  ...filesIn('unit/engine', 'eviction-recent hash/compression'),
   // The features of one server
   ...filesIn('integration', 'blocking json search/modes functions/stored units/long-scripts memory-limit miss-curve'),
   ...filesIn('integration', 'io-threads unix-socket tls/redis memcached/real chat/chat load/trace'),
@@ -90,7 +92,7 @@ export const GATE = [
   ...filesIn('integration/adapters', 'object local keyv semantic'),
   ...filesIn('ecosystem', 'next-handlers programs'),
   // The features of clusters
-  ...filesIn('integration/cluster', 'atomic-reads sentinel secret registers snapshots'),
+  ...filesIn('integration/cluster', 'atomic-reads eviction sentinel secret registers snapshots'),
   ...filesIn('integration/groups', 'growing pipelines read-leases tls zones'),
   // Faults of one server: a slow reader, a lost client, a crashed thread, a signal, damaged files, too few descriptors
   ...filesIn('integration', 'backpressure disconnect crash stop snapshots/damaged-snapshots open-files'),

@@ -57,7 +57,7 @@ export class EnginePair {
   /** Frames requests of connection `id`; the batch is staged. Returns the number of requests. */
   frame(start: number, end: number, id = 1): number {
     const { exports } = this.acceptor;
-    const result = exports.frameResp(exports.recordOf(id) >>> 0, id, start, end);
+    const result = exports.frameResp(exports.recordOf(id) >>> 0, id, start, end, 2 ** 30);
     if (result !== FRAMED_ALL) throw new Error(`framing has stopped: ${result}`);
     return exports.replyCount();
   }

@@ -106,10 +106,18 @@ export class State {
   queueTag: u32;
   ghostTable: u32;
   ghostBuckets: u32;
-  ghostClock: u32;
+  hasGhosts: bool;
+  smallGhosts: u32;
+  mainGhosts: u32;
   adoptDatabase: u32;
   adoptPrefix: u32;
   adopting: u32;
+  /** eviction/shared-reads.ts: whether reads are listed, their records, and what was evicted since the last were taken. */
+  sharesReads: bool;
+  listedReads: u32;
+  evictedBytes: u64;
+  /** Another node chooses the victims, or the log is being replayed. */
+  isFollower: bool;
 
   /** keyspace/flush.ts: the flushed database being freed and the progress in it; totals for all flushed databases. */
   sweptDatabase: u32;
@@ -318,8 +326,9 @@ export class State {
   /** With a log: the server is over `maxmemory`, and nothing can be evicted. */
   stopsIndexing: bool;
 
-  /** compression/value.ts: the indexed compressed strings, how much shorter they are, and the last id. */
+  /** compression/value.ts: the compressed values, those of hashes among them, how much shorter all are, the last id. */
   compressedValues: u32;
+  compressedFields: u32;
   savedBytes: i64;
   lastCompressedId: u64;
   /** compression/copies.ts: the table or 0, the hand of its CLOCK, the newest copy, and all with their pages. */
@@ -346,12 +355,19 @@ export class State {
   sweepPrefix: u32;
   deferredLeft: u32;
   deferredDueMs: i64;
-  /** compression/task.ts: the item or 0, its pinned blob or 0, the output and its most bytes, and the input done. */
+  /** compression/task.ts: the item or 0, its pinned blob or 0, the output, and the input done. */
   taskItem: usize;
   taskSource: usize;
   taskOutput: usize;
-  taskLimit: u32;
   taskDone: u32;
+  /** Whether the item is a hash, and the hash of the field's name. */
+  isFieldTask: bool;
+  taskNameHash: u32;
+  /** compression/serving.ts: a compressed string that has proved hot, or 0, and the bytes of those that are plain. */
+  hotItem: usize;
+  hotBytes: u32;
+  isBehind: bool;
+  offersLeft: u32;
 }
 
 /** An export, until it fails; and search indexes. */
@@ -370,7 +386,7 @@ export function isExporting(): bool {
 }
 
 // Tables after the State fields, as a running sum inside STATE.
-const FIELDS_SIZE: u32 = 1024;
+const FIELDS_SIZE: u32 = 1280;
 
 /** Free page runs by size class: 192 list heads and their bitmap of 3 words of 64 bits. */
 export const RUN_BINS: u32 = STATE + FIELDS_SIZE;
@@ -398,7 +414,7 @@ export const WHEEL_SIZE: u32 = WHEEL_HEADER + WHEEL_SLOTS * WHEEL_LEVELS * 4;
 /** The pools of eviction (eviction/pools.ts): the shared one, and one for each logical database. */
 export const POOLS: u32 = WHEELS + 2 * WHEEL_SIZE;
 export const POOL_COUNT: u32 = 1 + DATABASES_MAX;
-export const POOL_ENTRY: u32 = 424;
+export const POOL_ENTRY: u32 = 448;
 
 /** The two queues of strings that wait to be compressed (compression/candidates.ts). */
 export const CANDIDATES: u32 = POOLS + POOL_COUNT * POOL_ENTRY;

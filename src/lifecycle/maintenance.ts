@@ -1,17 +1,15 @@
 /** Periodic work on the main thread: the time, client limits, the cluster's state, eviction and saves. */
 
 import { performance } from 'node:perf_hooks';
-import type { Environment } from '../acceptor/environment.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
 import { adviseIoThreads } from '../acceptor/sockets/threads/advice.js';
 import { canTransferSockets } from '../acceptor/sockets/threads/io-threads.js';
-import { automaticIoThreads, formatMemory, shardCapacity, thisMachine } from '../config/index.js';
+import { automaticIoThreads, thisMachine } from '../config/index.js';
 import { dismissSubscribers } from '../coordinator/handlers/pubsub.js';
-import { PAGE } from '../engine/layout/memory.js';
 import type { HttpService } from '../http/index.js';
 import type { ServerClock } from './clock.js';
 import type { TooSmall } from './durability/too-small.js';
 import type { Listeners } from './listeners.js';
+import { watchBacklog, watchFullShards, watchRefusals } from './memory-watch.js';
 import { Rest } from './resting.js';
 import type { Snapshots } from './snapshot/snapshots.js';
 import type { SpareMemory } from './spare-memory.js';
@@ -40,7 +38,7 @@ export class Maintenance {
   readonly #parts: MaintenanceParts;
   readonly #rest: Rest;
   #timer: NodeJS.Timeout;
-  readonly #reviewFullShards: () => void;
+  readonly #memoryChecks: readonly (() => void)[];
   readonly #adviseIoThreads: () => void;
   #isReviewingClients = false;
   /** By the machine's clock, so that advancing the server's is no stall. */
@@ -51,7 +49,7 @@ export class Maintenance {
   constructor(parts: MaintenanceParts) {
     this.#parts = parts;
     this.#rest = new Rest(parts.host === undefined ? undefined : parts.host.#rest);
-    this.#reviewFullShards = watchFullShards(parts.server);
+    this.#memoryChecks = [watchBacklog, watchRefusals, watchFullShards].map((watch) => watch(parts.server));
     this.#adviseIoThreads = parts.host === undefined && canTransferSockets() ? watchLoad(parts.server) : () => {};
     this.#timer = this.#schedule();
   }
@@ -123,13 +121,15 @@ export class Maintenance {
     void this.#reviewClients();
     server.acceptor.pool.trim();
     server.acceptor.intake.review();
+    server.acceptor.replyBudget.review();
     server.routing.review();
     if (!server.gate.isLoading) server.leaderless.review();
     tooSmall()?.review();
     server.replication()?.evictor.review();
+    server.replication()?.sharedReads.review();
     snapshots.saves.review();
     spareMemory.review();
-    this.#reviewFullShards();
+    for (const check of this.#memoryChecks) check();
     this.#adviseIoThreads();
   }
 
@@ -168,31 +168,4 @@ function watchLoad({ config, log, clients }: ServerParts): () => void {
     clients: () => clients.size,
     loopTimes: () => performance.eventLoopUtilization(),
   });
-}
-
-/** Parts of a shard's capacity: the warning comes above the first, and again only after a fall below the second. */
-const FULL = 0.95;
-const RELIEVED = 0.8;
-
-/**
- * Explains in the server log why a shard evicts or refuses writes although `maxmemory` is not reached. Returns a check
- * to call periodically.
- */
-function watchFullShards({ config, log, ports }: Environment & RequestParts): () => void {
-  const warned = new Set<number>();
-  return () => {
-    const capacity = shardCapacity(config.current);
-    if (ports.length === 1 || config.current.maxmemory <= capacity) return;
-    for (const { shard, engine } of ports) {
-      const part = ((engine.exports.usedPages() >>> 0) * PAGE) / capacity;
-      if (part < RELIEVED) warned.delete(shard);
-      if (part < FULL || warned.has(shard)) continue;
-      warned.add(shard);
-      log.warning(
-        `Shard ${shard} is nearly full: beyond ${formatMemory(capacity)} in one shard, keys are evicted or writes ` +
-          'refused, whatever maxmemory says. All keys with the same hash tag lie in one shard',
-        { action: 'start with more --shards, or spread the keys over more hash tags' },
-      );
-    }
-  };
 }

@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { plain, type RawClient, request } from '../support/raw-client.js';
 import { ifThorough } from '../support/seed.js';
@@ -18,6 +21,20 @@ async function infoOf(client: RawClient, section: string, name: string): Promise
   const text = String(await client.call('INFO', section));
   return Number(new RegExp(`^${name}:(.*)\r$`, 'm').exec(text)?.[1]);
 }
+
+it.each(['no', 'yes'])('names the remedy once, after the first refusal (log: %s)', async (appendonly) => {
+  const dir = mkdtempSync(join(tmpdir(), 'ringshard-'));
+  servers.later(() => rmSync(dir, { recursive: true }));
+  const server = await servers.start({ maxmemory: '8mb', appendonly, dir });
+  const client = await servers.open(server);
+  const warnings = () => server.output.match(/ # .*'ringshard cache' or set maxmemory-policy/g) ?? [];
+  await fill(client, 'fits', 500);
+  expect(warnings()).toEqual([]);
+  for (const prefix of ['a', 'b']) {
+    expect(await fill(client, prefix, 3000)).toContain(OOM);
+    await expect.poll(warnings).toHaveLength(1);
+  }
+});
 
 describe.each([...ifThorough(1), 4])('memory limit (%i shards)', (shards) => {
   it('refuses writes when memory is full under noeviction', async () => {

@@ -57,6 +57,9 @@ export class Connection {
   readonly exchanges: Exchange[] = [];
   /** How many of `exchanges` go through the log. */
   logged = 0;
+  /** The replies that `exchanges` expect from shards and other groups, and the average size of recent ones. */
+  dueReplies = 0;
+  replyBytes = 0;
   /** Id of the last exchange that has ended. All earlier ones have ended too. */
   delivered = -1;
   /** Replies that have been sent for the exchange after `delivered`, if it is partly answered. */
@@ -89,7 +92,7 @@ export class Connection {
   lastRead = 0;
   /** Request bytes framed since the connection last had no open exchange. */
   unanswered = 0;
-  /** `unanswered` has reached its limit, and the connection is held until all those requests are answered. */
+  /** The connection is held until all its requests are answered. */
   awaitsAnswers = false;
   /** The last read was answered at the end of its turn, so the next loses nothing by waiting (turn/short-reads.ts). */
   readsMayWait = false;
@@ -278,6 +281,12 @@ export class Connection {
     };
   }
 
+  /** Holds the connection until all open exchanges have ended. There must be one. */
+  awaitAnswers(): void {
+    if (!this.awaitsAnswers) this.hold();
+    this.awaitsAnswers = true;
+  }
+
   /** Whether the shards still have reads of it outside the log. Other groups' keys need no order with these. */
   get isReading(): boolean {
     const { exchanges } = this;
@@ -363,6 +372,7 @@ export class Connection {
 
   /** Inserts an exchange in id order. */
   open(exchange: Exchange): void {
+    this.dueReplies += exchange.count;
     if (exchange.isLogged) {
       this.logged++;
       exchange.startTimer();
@@ -408,6 +418,7 @@ export class Connection {
       if (!first.isComplete) return;
       this.#sendParts(first, gatherer);
       this.exchanges.shift();
+      this.dueReplies -= first.count;
       if (first.isLogged) this.logged--;
       this.delivered = first.id;
       this.onEnd?.(first);
@@ -449,7 +460,10 @@ export class Connection {
   }
 
   #becomeIdle(): void {
-    debugAssert(this.logged === 0 && this.units === 0, 'an idle connection has nothing in flight');
+    debugAssert(
+      this.logged === 0 && this.units === 0 && this.dueReplies === 0,
+      'an idle connection has nothing in flight',
+    );
     const { onIdle } = this;
     this.onIdle = undefined;
     onIdle?.();

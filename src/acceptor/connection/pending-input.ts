@@ -21,6 +21,9 @@ export interface PendingInputOptions {
 
 /** A shorter rest is copied, so that it does not keep a large buffer alive. */
 const VIEW_MIN = 4096;
+/** Input of at least 1/REUSED_SHARE of the read buffer gets a whole such buffer, of which FREE_MAX are kept. */
+const REUSED_SHARE = 4;
+const FREE_MAX = 16;
 
 /** The input of a connection whose last request has been framed, but not routed. */
 export const NO_INPUT: Buffer = Buffer.alloc(0);
@@ -29,6 +32,9 @@ export class PendingInput {
   readonly #options: PendingInputOptions;
   /** The pending input whose start is in the read buffer, while that is framed. */
   #replayed: Buffer | undefined;
+  /** The memory that `#copy` has handed out, and that which has come back. */
+  readonly #reusable = new WeakSet<ArrayBufferLike>();
+  readonly #free: ArrayBufferLike[] = [];
 
   constructor(options: PendingInputOptions) {
     this.#options = options;
@@ -40,11 +46,31 @@ export class PendingInput {
     const { readBuffer } = this.#options;
     // A long pipeline is put back after each of its slices.
     const view = end - start < VIEW_MIN ? undefined : this.#replayed?.subarray(start, end);
-    if (view === undefined) addLitterIfLimited(end - start);
-    append(connection, view ?? copyOf(readBuffer, start, end));
+    append(connection, view ?? this.#copy(start, end));
     if (connection.queued === 'reading' && this.#replayed === undefined) holdInQueue(connection);
     // A watched connection is read even while held, so its input needs a bound.
     if (connection.isHeld && (connection.input as Buffer).length >= readBuffer.length) connection.socket.pause();
+  }
+
+  /** In a burst nearly all input waits, for long enough to outlive minor collections. So its buffers are reused. */
+  #copy(start: number, end: number): Buffer {
+    const { readBuffer } = this.#options;
+    if (end - start < readBuffer.length / REUSED_SHARE) {
+      addLitterIfLimited(end - start);
+      return copyOf(readBuffer, start, end);
+    }
+    if (this.#free.length === 0) addLitterIfLimited(readBuffer.length);
+    const memory = this.#free.pop() ?? new ArrayBuffer(readBuffer.length);
+    this.#reusable.add(memory);
+    const copy = Buffer.from(memory, 0, end - start);
+    copyBytes(copy, 0, readBuffer, start, copy.length);
+    return copy;
+  }
+
+  /** Call after framing `input`, which may have been the last use of its memory. */
+  #reuse({ buffer }: Buffer, connection: Connection): void {
+    if (connection.input?.buffer === buffer || this.#free.length === FREE_MAX) return;
+    if (this.#reusable.delete(buffer)) this.#free.push(buffer);
   }
 
   /** Frames the input of a connection that is no longer held, after all input that is waiting already. */
@@ -92,6 +118,7 @@ export class PendingInput {
         this.#replayed = undefined;
       }
       if (length < input.length) append(connection, input.subarray(length));
+      this.#reuse(input, connection);
     }
     tried(connection);
     return isInTurn;

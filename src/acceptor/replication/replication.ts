@@ -42,6 +42,7 @@ import { LogEnd } from './log-end.js';
 import { LogLane } from './log-lane.js';
 import { Admission } from './memory/admission.js';
 import { Evictor } from './memory/evictor.js';
+import { SharedReads } from './memory/shared-reads.js';
 import { Broadcast } from './peers/broadcast.js';
 import { answerCensus } from './peers/census.js';
 import { PeerQuestions } from './peers/peer-questions.js';
@@ -84,6 +85,7 @@ export interface ReplicationOptions {
 export class Replication {
   readonly lane: LogLane;
   readonly evictor: Evictor;
+  readonly sharedReads: SharedReads;
   readonly admission: Admission;
   readonly peers: PeerQuestions;
   readonly availability: Availability;
@@ -139,6 +141,7 @@ export class Replication {
     });
     this.availability = new Availability(server, this.lane.reads, lane.pulse);
     this.lane.proposals.flushUnits = () => options.units.flush();
+    const leads = (): boolean => this.isRecovered && this.status?.role === 'leader';
     this.evictor = new Evictor({
       config: server.config,
       ports: server.ports,
@@ -147,11 +150,24 @@ export class Replication {
       limits: server.databaseLimits,
       intake: acceptor.intake,
       lane: this.lane,
-      leads: () => this.isRecovered && this.status?.role === 'leader',
+      leads,
       elapsed: server.elapsed,
       budget: () => this.admission.budget,
       onChecked: (usedBytes, lags) => this.admission.review(usedBytes, lags),
     });
+    this.sharedReads = new SharedReads({
+      config: server.config,
+      ports: server.ports,
+      internal: server.internal,
+      peers: this.peers,
+      hasPeers: () =>
+        (this.status?.peers.length ?? 0) > 1 && !server.gate.isLoading && this.availability.stuckError === undefined,
+      leads,
+    });
+    this.lane.onTurn = (hasOnlyRead) => {
+      this.evictor.noteTurn(hasOnlyRead);
+      this.sharedReads.sendUrgent();
+    };
     this.admission = new Admission({
       server,
       lane: this.lane,
@@ -409,9 +425,11 @@ export class Replication {
         this.#noteLog(message.logError !== '');
         this.availability.take(message);
         this.admission.noteMembers(message);
+        this.sharedReads.noteRole();
         break;
       case 'recovered':
         this.isRecovered = true;
+        this.sharedReads.noteRole();
         for (const go of this.#onRecovered.splice(0)) go();
         break;
       case 'shard-held':

@@ -38,6 +38,10 @@ export interface CommandMetrics {
 const ERROR_CODES_MAX = 128;
 
 const REPLY_TEXTS: readonly string[] = Object.values(TEXTS);
+/** The low words of the engine's counters for those of its errors that mean a lack of memory. */
+const MEMORY_ERRORS: readonly number[] = REPLY_TEXTS.flatMap((text, i) =>
+  /^(-OOM|SERVER_ERROR out of memory)/.test(text) ? [(STATS + STAT_ERRORS_BY_TEXT) / 4 + 2 * i] : [],
+);
 
 type MetricsByName = Map<string, CommandMetrics>;
 
@@ -129,6 +133,12 @@ export class CommandStats {
     for (const [name, { histogram }] of this.#untracked()) addHistogram(metrics.get(name), histogram, -1);
     for (const [name, { calls, rejected }] of metrics) if (calls === 0 && rejected === 0) metrics.delete(name);
     return metrics;
+  }
+
+  /** Whether a client of any protocol has been refused for lack of memory. It is cheap enough to poll. */
+  get hasRefusedForMemory(): boolean {
+    const hasRefused = ({ engine }: ShardPort): boolean => MEMORY_ERRORS.some((word) => engine.unsigned[word] !== 0);
+    return this.#errors.has('OOM') || this.#ports.some(hasRefused);
   }
 
   /** Error replies since the last reset, by their first word. */

@@ -16,6 +16,7 @@ import { WritePool } from '../connection/write-pool.js';
 import type { Dispatcher } from './dispatcher.js';
 import { Framing, type FramingOptions } from './framing.js';
 import { Intake } from './intake.js';
+import { ReplyBudget } from './reply-budget.js';
 import type { ShortReads } from './short-reads.js';
 import type { UnitReplies } from './unit-replies.js';
 
@@ -24,12 +25,15 @@ export interface AcceptorOptions extends FramingOptions {
   readonly abandon: (connection: Connection) => Promise<unknown>;
   /** Memory for the partly received requests of all clients together. */
   readonly requestBudget: number;
+  /** Reading from a client pauses at this many bytes of pending output, or sooner if many have some. */
+  readonly outputPause: () => number;
 }
 
 export class Acceptor {
   readonly engine: Engine;
   readonly records: ConnectionRecords;
   readonly intake: Intake;
+  readonly replyBudget: ReplyBudget;
   readonly dispatcher: Dispatcher;
   readonly units: UnitReplies;
   readonly shortReads: ShortReads;
@@ -52,6 +56,7 @@ export class Acceptor {
     this.records = new ConnectionRecords(options.engine);
     const { usedBytes } = options.engine.exports;
     this.intake = new Intake({ records: this.records, usedBytes, budget: options.requestBudget });
+    this.replyBudget = new ReplyBudget(options.dispatcher.ports, options.outputPause);
     this.#framing = new Framing(options, this);
     this.units = this.#framing.units;
     this.shortReads = this.#framing.shortReads;
@@ -68,6 +73,7 @@ export class Acceptor {
     const connection = new Connection(id, socket, this.pool, (flags & CONN_MEMCACHED) !== 0);
     connection.lastActive = this.time;
     connection.isBinary = this.#isBinary;
+    this.replyBudget.open(connection);
     this.connections[id] = connection;
     this.engine.exports.openConnection(id, flags);
     connection.onEnd = (exchange) => this.#endExchange(connection, exchange);

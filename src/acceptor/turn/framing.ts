@@ -35,6 +35,7 @@ import type { Intake } from './intake.js';
 import { LargeRequests } from './large-requests.js';
 import { ParkedRequests } from './parked-requests.js';
 import { protocolErrorReply } from './protocol-errors.js';
+import type { ReplyBudget } from './reply-budget.js';
 import { ScriptIntake } from './script-intake.js';
 import { ShortReads } from './short-reads.js';
 import { UnitReplies } from './unit-replies.js';
@@ -43,8 +44,6 @@ export interface FramingOptions {
   readonly engine: Engine;
   readonly dispatcher: Dispatcher;
   readonly commands: AcceptorCommands;
-  /** Reading from a client pauses at this many bytes of pending output. */
-  readonly outputPause: () => number;
   /** Called before any input is framed. */
   readonly onInput: () => void;
   /** Called on a protocol error, with its text. */
@@ -55,6 +54,7 @@ export interface FramingOptions {
 interface Owner {
   readonly records: ConnectionRecords;
   readonly intake: Intake;
+  readonly replyBudget: ReplyBudget;
   readonly time: number;
   reads: number;
   end(connection: Connection): void;
@@ -91,7 +91,7 @@ export class Framing {
   readonly #parked: ParkedRequests;
   readonly #scripts: ScriptIntake;
   readonly #pendingInput: PendingInput;
-  readonly #outputPause: () => number;
+  readonly #replyBudget: ReplyBudget;
   readonly #onInput: () => void;
   readonly #onBroken: FramingOptions['onBroken'];
   /** The connection being framed, and the size of its current read. */
@@ -106,7 +106,7 @@ export class Framing {
   /** The connection whose requests were framed last. */
   #latest: Connection | undefined;
 
-  constructor({ engine, dispatcher, commands, outputPause, onInput, onBroken }: FramingOptions, owner: Owner) {
+  constructor({ engine, dispatcher, commands, onInput, onBroken }: FramingOptions, owner: Owner) {
     this.#engine = engine;
     this.#owner = owner;
     this.units = new UnitReplies(owner.records, dispatcher.awaited, dispatcher.gatherer);
@@ -128,7 +128,7 @@ export class Framing {
       commands,
       units: this.units,
       placeEarlier: () => this.#placeEarlier(),
-      mustWait: (connection) => this.#parked.has(connection) || this.#mustPause(connection),
+      mustWait: (connection) => this.#parked.has(connection) || this.#replyBudget.delays(connection),
       noteRead: (connection) => this.#noteRead(connection),
     });
     this.shortReads = new ShortReads({
@@ -142,7 +142,7 @@ export class Framing {
       },
       received: (connection, length) => this.received(connection, length),
     });
-    this.#outputPause = outputPause;
+    this.#replyBudget = owner.replyBudget;
     this.#onInput = onInput;
     this.#onBroken = onBroken;
   }
@@ -186,7 +186,7 @@ export class Framing {
   }
 
   #mustWait(connection: Connection, length: number): boolean {
-    const waits = connection.isHeld || connection.input !== undefined || this.#mustPause(connection);
+    const waits = connection.isHeld || connection.input !== undefined || this.#replyBudget.delays(connection);
     return waits || this.#owner.intake.delays(connection, length);
   }
 
@@ -226,9 +226,8 @@ export class Framing {
       // Node.js reads a stream (TCP, TLS) up to 32 times in a row. Framing 2 MiB of short arguments takes milliseconds.
       const isStream = connection.socket.cork !== undefined;
       if (isStream && this.#owner.records.partialFrame(connection) >= READ_BYTES) connection.yieldToOthers();
-    } else if (!connection.awaitsAnswers) {
-      connection.awaitsAnswers = true;
-      connection.hold();
+    } else {
+      connection.awaitAnswers();
     }
   }
 
@@ -322,7 +321,7 @@ export class Framing {
   /** Whether the connection has closed or must wait. In the second case, the rest of the read buffer is saved. */
   #stopsAt(connection: Connection, offset: number, length: number): boolean {
     if (connection.closed) return true;
-    if (!connection.isHeld && !this.#mustPause(connection)) return false;
+    if (!connection.isHeld && !this.#replyBudget.delays(connection)) return false;
     this.#pendingInput.keep(connection, offset, length);
     return true;
   }
@@ -396,13 +395,14 @@ export class Framing {
   #frameSome(connection: Connection, record: number, start: number, end: number): number {
     const { exports } = this.#engine;
     if (this.#parked.has(connection)) return exports.routeParked(record, connection.id, start);
-    if (connection.isMemcached) return exports.frameMemcached(record, connection.id, start, end);
-    if (!connection.publishes) return exports.frameResp(record, connection.id, start, end);
+    const replies = this.#replyBudget.repliesAtOnce(connection);
+    if (connection.isMemcached) return exports.frameMemcached(record, connection.id, start, end, replies);
+    if (!connection.publishes) return exports.frameResp(record, connection.id, start, end, replies);
     const { unsigned } = this.#engine;
     // Gathered PUBLISH requests bypass reply ordering, so no other request may be in flight.
     const isNext = connection.staged === 0 && connection.exchanges.length === 0;
     unsigned[(DIRECT_IN + PUBLISH_COMMAND) >> 2] = isNext ? this.#commands.gathered(connection) : 0;
-    const result = exports.frameResp(record, connection.id, start, end);
+    const result = exports.frameResp(record, connection.id, start, end, replies);
     unsigned[(DIRECT_IN + PUBLISH_COMMAND) >> 2] = 0;
     if (unsigned[(DIRECT_IN + PUBLISH_COUNT) >> 2] !== 0) {
       this.#commands.runGathered(connection, result === FRAMED_ALL);
@@ -418,19 +418,10 @@ export class Framing {
     if (connection.afterRequest === undefined) this.#owner.records.setFlag(connection, CONN_SINGLE, false);
   }
 
-  /** Backpressure: if too much output is pending, holds the connection until it drains and returns true. */
-  #mustPause(connection: Connection): boolean {
-    if (connection.output.pending < this.#outputPause() || connection.output.isDrained) return false;
-    connection.hold();
-    connection.output.whenDrained(() => connection.release());
-    return true;
-  }
-
   /** Goes on with a connection's pending input, after its last hold has been released. */
   resume(connection: Connection): void {
-    // A client that forwards is held whenever it reaches `forwardLimit`, so framing never gets to check its output.
-    if (this.#dispatcher.forwarding === undefined || !this.#mustPause(connection))
-      this.#pendingInput.resume(connection);
+    // Framing has not checked the output of a client that was held for another reason.
+    if (!this.#replyBudget.delays(connection)) this.#pendingInput.resume(connection);
   }
 
   /** See `AcceptorRequests.pause`. */

@@ -22,6 +22,7 @@ import type { Gatherer } from '../connection/gather.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import { releaseReferences } from '../shards/reference.js';
 import type { ShardView } from '../shards/shard-view.js';
+import { noteReplyBytes } from './reply-budget.js';
 import type { TurnVolume } from './turn-volume.js';
 
 /** A reply record for an internal request. */
@@ -77,8 +78,9 @@ export class ReplyDelivery {
     const references = readReferences(port, record);
     const last = (flags & REPLY_LAST) !== 0;
     const count = halves[(record + REPLY_COUNT) >> 1] as number;
-    this.#volume.noteReplies(count, end - start);
     const connection = id === INTERNAL ? undefined : this.#connection(id);
+    this.#volume.noteReplies(count, end - start);
+    if (connection !== undefined) noteReplyBytes(connection, count, end - start, references);
     const hasWholeReplies = connection !== undefined && count !== 0 && !connection.isAmidReply;
     if (hasWholeReplies && connection.exchanges.length === 0 && references.length === 0) {
       if (!connection.muted) connection.sendBytes(port.engine.bytes, start, end);

@@ -40,7 +40,7 @@ export const LIMITS = {
   }),
   'client-output-pause': effective(memory(1024), {
     default: MIB,
-    summary: 'size of unread replies at which the server stops reading from a client',
+    summary: 'size of unread replies at which the server stops reading from a client; all clients share 8 times that',
   }),
   'client-output-buffer-limit': effective(outputLimits(), {
     default: OUTPUT_LIMITS,

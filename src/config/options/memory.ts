@@ -42,12 +42,12 @@ export const MEMORY = {
   }),
   'maxmemory-compression': effective(boolean(), {
     default: true,
-    summary: 'a full cache compresses strings of 1 KiB to 1 MiB before it evicts keys',
+    summary: 'a full cache compresses strings and values in hashes of 1 KiB to 1 MiB before it evicts keys',
     live: true,
   }),
   'debug-compress-all': effective(boolean(), {
     default: false,
-    summary: 'for tests of the server: compress every string at once, under any policy',
+    summary: 'for tests of the server: compress every string and long value in a hash at once, under any policy',
     live: true,
     hidden: true,
   }),

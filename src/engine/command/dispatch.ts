@@ -70,6 +70,7 @@ import { holdCommand, putCommand, releaseCommand, unpinCommand } from "./hold";
 import { hotCommand } from "./hot";
 import { dbsize, flushall, flushdb, randomkey, swapdb } from "./keyspace";
 import { debugObject, memoryUsage, objectEncoding, objectFreq, objectIdletime, objectRefcount } from "./object";
+import { readsCommand } from "./reads";
 import { copy, move, rename } from "./rename";
 import { biggest, keys, metadump, scan, scanSlot } from "./scan";
 import { goCommand } from "./settle";
@@ -184,7 +185,7 @@ export function dispatch(): void {
     case C.CONFIG: configCommand(); break;
     case C.ENCODINGS: encodingsCommand(); break;
     case C.ACTIVE_EXPIRE: activeExpireCommand(); break;
-    case C.HOT: hotCommand(); break;
+    case C.HOT: if (argc == 0) hotCommand(); else readsCommand(); break;
     case C.BIGGEST: biggest(); break;
     case C.SLOT: scanSlot(); break;
     case C.METADUMP: metadump(); break;

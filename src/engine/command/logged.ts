@@ -80,6 +80,7 @@ export function stringLimit(): u32 {
 /** While on, only batches from the log may change data. */
 export function setReplicated(on: u32): void {
   state().replicated = on;
+  state().isFollower = on != 0;
   state().livePeakPages = state().usedPages;
 }
 

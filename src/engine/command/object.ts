@@ -1,5 +1,6 @@
 /** The shard's side of OBJECT, MEMORY USAGE and DEBUG OBJECT. The acceptor parses the subcommands. */
 import { SAMPLES, wordOf } from "../base/words";
+import { expandedBytes } from "../dict/header";
 import { poolOf } from "../eviction/pools";
 import { LFU_NOT_SELECTED, LFU_SELECTED } from "../generated/texts";
 import { accessClock, clockDistance, COUNT_MASK, COUNT_ONE, flagsOf } from "../keyspace/item";
@@ -86,7 +87,7 @@ export function debugObject(): void {
   array(6);
   integer(<u32>item);
   text(encodingOf(item));
-  integer(isDict(item) ? dictOf(item).bytes : hasTrees(item) ? outsideBytes(item) : stringLength(item));
+  integer(isDict(item) ? <i64>expandedBytes(dictOf(item)) : hasTrees(item) ? outsideBytes(item) : stringLength(item));
   integer(accessClock(item));
   integer(clockDistance(accessClock(item), clock));
   integer(expandedWeight(item) + INDEX_SHARE);

@@ -1,12 +1,13 @@
 /**
- * Finds the strings to compress. One that is written joins the *pending* queue, and a sweep of the index adds those
+ * Finds the keys to compress. One that is written joins the *pending* queue, and a sweep of the index adds those
  * that are older than the start of compression. One that is in use, or is edited again and again, goes to the
  * *deferred* queue. An entry is only an address: if another item has got it meanwhile, that one is considered instead.
  *
  * Every edit in place sets an item's flag RAW, which only matters to the encoding of short strings. For a string long
  * enough to be compressed, it therefore serves as "edited lately": housekeeping clears it, and compresses a deferred
- * string if it is still clear at the next look.
+ * string if it is still clear at the next look. A hot string (serving.ts) has the flag too, until it cools down.
  */
+import { asTrie } from "../dict/header";
 import { Fifo, push } from "../eviction/fifo";
 import { kindOf, Pool, poolAt, poolOf, SHARED_POOL } from "../eviction/pools";
 import { databaseRoot, USE_LIVE } from "../keyspace/databases";
@@ -15,6 +16,8 @@ import { COMPRESS_MAX, COMPRESS_MIN } from "../layout/compression";
 import { HLL_MAGIC } from "../layout/hyperloglog";
 import { POLICY_COMPRESSES, POLICY_COMPRESSES_ALL, POLICY_NONE } from "../layout/policy";
 import { CANDIDATES, CANDIDATES_SIZE, DATABASE_COUNT, state } from "../state";
+import { dictOf, isHashTrie } from "../value/value";
+import { hasUntriedValues } from "./fields";
 
 /** With POLICY_COMPRESSES_ALL: the codec's shortest input. */
 const SHORTEST: u32 = 4;
@@ -40,13 +43,19 @@ export function allowsCompression(pool: Pool): bool {
   return kindOf(pool) != POLICY_NONE || state().compressesEveryPool || compressesAll();
 }
 
+export function isWorthTrying(length: u32): bool {
+  return length >= (compressesAll() ? SHORTEST : COMPRESS_MIN) && length <= COMPRESS_MAX;
+}
+
 export function isCandidate(item: usize): bool {
-  if ((flagsOf(item) & (TYPE_MASK | COMPRESSED)) != TYPE_STRING) return false;
-  const length = storedLength(item);
-  if (length < (compressesAll() ? SHORTEST : COMPRESS_MIN) || length > COMPRESS_MAX) return false;
-  // PFADD replaces a string that it cannot edit in place, so a HyperLogLog would be compressed after every call.
-  if (load<u32>(storedData(item)) == HLL_MAGIC && !compressesAll()) return false;
+  if (isHashTrie(item) ? !hasUntriedValues(asTrie(dictOf(item))) : !isLongString(item)) return false;
   return databaseRoot(item).use == USE_LIVE && allowsCompression(poolOf(item));
+}
+
+function isLongString(item: usize): bool {
+  if ((flagsOf(item) & (TYPE_MASK | COMPRESSED)) != TYPE_STRING || !isWorthTrying(storedLength(item))) return false;
+  // PFADD replaces a string that it cannot edit in place, so a HyperLogLog would be compressed after every call.
+  return load<u32>(storedData(item)) != HLL_MAGIC || compressesAll();
 }
 
 export function addCandidate(item: usize): void {
@@ -62,18 +71,35 @@ export function noteWritten(item: usize): void {
 function addWritten(item: usize): void {
   if (!isCandidate(item)) return;
   // The running edit sets RAW only after this call, so an earlier one has set it.
-  if ((flagsOf(item) & RAW) != 0 && !compressesAll()) {
+  if (isEdited(item)) {
     push(deferred(), <u32>item);
     return;
   }
   push(pending(), <u32>item);
-  state().writtenBytes = min(state().writtenBytes + storedLength(item), COMPRESS_MAX);
+  const bytes = isHashTrie(item) ? asTrie(dictOf(item)).untried : storedLength(item);
+  state().writtenBytes = min(state().writtenBytes + bytes, COMPRESS_MAX);
+}
+
+@inline
+export function isEdited(item: usize): bool {
+  return (flagsOf(item) & (TYPE_MASK | RAW)) == (TYPE_STRING | RAW) && !compressesAll();
+}
+
+/** Call when eviction keeps an item. It may have been passed over (serving.ts). */
+@inline
+export function noteKept(item: usize): void {
+  const s = state();
+  if (s.offersLeft == 0 || s.isBehind) return;
+  s.offersLeft--;
+  if (!isEdited(item)) addCandidate(item);
 }
 
 /** Call when compaction has moved an item. It may have been waiting. */
 @inline
 export function noteMoved(item: usize): void {
-  if (state().isCompressing && (hasWork() || deferred().length != 0)) addCandidate(item);
+  if (state().isCompressing && (hasWork() || deferred().length != 0) && isCandidate(item)) {
+    push(isEdited(item) ? deferred() : pending(), <u32>item);
+  }
 }
 
 @inline

@@ -1,35 +1,39 @@
 /**
- * Plain copies of the compressed strings that were read lately. A read never changes an item, so every replica holds
- * the same data in the same memory, whatever its clients read. A copy is a lent blob, to which replies can refer. A
- * CLOCK keeps those that are read most.
+ * Plain copies of the compressed values that were read lately. A copy is a lent blob, to which replies can refer, so it
+ * adds nothing to a replica's memory use. A CLOCK keeps those that are read most.
  */
+import { copyLong } from "../base/bytes";
 import { random32 } from "../base/random";
 import { BLOB_HEADER, blobData, dropBlob, newLentBlob } from "../keyspace/blob";
-import { storedData } from "../keyspace/item";
+import { COUNT_MASK, flagsOf } from "../keyspace/item";
 import { COMPRESS_MAX, COMPRESSED_ID, COMPRESSED_SLOT_BITS } from "../layout/compression";
 import { PAGE } from "../layout/memory";
 import { sharePages } from "../memory/grant";
 import { sizeOf } from "../memory/heap";
 import { state } from "../state";
-import { expand, expandedLength, expandInArea } from "./value";
+import { expand, expandInArea, plainLength } from "./value";
 
 const SLOTS: u32 = 1 << COMPRESSED_SLOT_BITS;
 /** The copies take up to 1/COPIES_SHARE of the shard's part of `maxmemory`, or COPY_PAGES_MIN if that is more. */
 const COPIES_SHARE: u32 = 32;
 const COPY_PAGES_MIN: u32 = 2 * (COMPRESS_MAX / PAGE + 1);
-const READS_MAX: u32 = 3;
+const READS_MAX: u16 = 3;
 /**
  * A copy mostly replaces the newest one, if that has not been read again. Only one in ADMITTED turns the CLOCK, so a
  * scan, or a loop over more strings than fit, does not push out all others.
  */
 const ADMITTED: u32 = 8;
+/** A copy with this many reads is hot. Its string saves more time in plain form than compressing it again will take. */
+const HOT_READS: u16 = 16;
 
 @unmanaged
 class Copy {
   /** The word at COMPRESSED_ID; 0 if the slot is free. */
   id: u64;
   blob: usize;
-  reads: u32;
+  /** For the CLOCK, and since it was made. */
+  reads: u16;
+  allReads: u16;
 }
 
 @inline
@@ -45,19 +49,20 @@ function findCopy(value: usize): Copy | null {
 }
 
 /**
- * The blob with the plain bytes of a compressed item; 0 if the shard's addresses have run out. Unless the caller shares
- * it, it is valid only until the next call, or until the item is freed.
+ * The blob with the plain bytes of a compressed value; 0 if the shard's addresses have run out. Unless the caller shares
+ * it, it is valid only until the next call, or until the value is freed. `item` is set for a string.
  */
-export function plainCopy(item: usize): usize {
-  const value = storedData(item);
+export function plainCopy(value: usize, item: usize = 0): usize {
   const found = findCopy(value);
   if (found != null) {
     found.reads = min(found.reads + 1, READS_MAX);
+    if (++found.allReads % HOT_READS == 0 && item != 0 && areCrowded()) state().hotItem = item;
     return found.blob;
   }
   const s = state();
+  if (s.isBehind && item != 0 && (flagsOf(item) & COUNT_MASK) == COUNT_MASK && areCrowded()) s.hotItem = item;
   if (s.copyTable == 0 && !makeTable()) return 0;
-  const length = expandedLength(item);
+  const length = plainLength(value);
   const slot = freeSlot((BLOB_HEADER + length + PAGE - 1) / PAGE);
   const blob = newLentBlob(length);
   if (blob == 0) return 0;
@@ -65,7 +70,7 @@ export function plainCopy(item: usize): usize {
   const copy = copyAt(slot);
   copy.id = (load<u64>(value, COMPRESSED_ID) & ~<u64>(SLOTS - 1)) | slot;
   copy.blob = blob;
-  copy.reads = 0;
+  copy.reads = copy.allReads = 0;
   store<u64>(value, copy.id, COMPRESSED_ID);
   s.newestCopy = slot;
   s.copies++;
@@ -73,10 +78,17 @@ export function plainCopy(item: usize): usize {
   return blob;
 }
 
-/** The plain bytes of a compressed item, which are valid as long as `plainCopy`'s. It cannot fail. */
-export function plainData(item: usize): usize {
-  const blob = plainCopy(item);
-  return blob != 0 ? blobData(blob) : expandInArea(storedData(item));
+/** The plain bytes of a compressed value, which are valid as long as `plainCopy`'s. It cannot fail. */
+export function plainData(value: usize, item: usize = 0): usize {
+  const blob = plainCopy(value, item);
+  return blob != 0 ? blobData(blob) : expandInArea(value);
+}
+
+/** Writes the plain bytes of a compressed value, from its copy if it has one. */
+export function writePlain(value: usize, to: usize): void {
+  const copy = findCopy(value);
+  if (copy == null) expand(value, to);
+  else copyLong(to, blobData(copy.blob), plainLength(value));
 }
 
 function makeTable(): bool {
@@ -87,10 +99,19 @@ function makeTable(): bool {
   return table != 0;
 }
 
+function pagesMax(): u32 {
+  return max(sharePages() / COPIES_SHARE, COPY_PAGES_MIN);
+}
+
+/** Whether the copies have over seven eighths of their slots or their memory. */
+function areCrowded(): bool {
+  return state().copies > SLOTS - SLOTS / 8 || state().copyPages > pagesMax() - pagesMax() / 8;
+}
+
 /** Drops copies until one of this many pages fits. Returns a free slot. */
 function freeSlot(pages: u32): u32 {
   const s = state();
-  const most = max(sharePages() / COPIES_SHARE, COPY_PAGES_MIN) - pages;
+  const most = pagesMax() - pages;
   const newest = copyAt(s.newestCopy);
   if ((s.copyPages > most || s.copies == SLOTS) && newest.id != 0 && newest.reads == 0 && random32() % ADMITTED != 0) {
     dropCopy(newest);
@@ -114,10 +135,10 @@ function dropCopy(copy: Copy): void {
   copy.id = 0;
 }
 
-/** Call before freeing an item with COMPRESSED. */
-export function forgetCopy(item: usize): void {
+/** Call before freeing a compressed value, once it is no longer counted. */
+export function forgetCopy(value: usize): void {
   const s = state();
-  const copy = findCopy(storedData(item));
+  const copy = findCopy(value);
   if (copy != null) dropCopy(copy);
   if (s.compressedValues != 0 || s.copyTable == 0) return;
   // A rollback can leave a copy that no item names.

@@ -19,7 +19,8 @@ import { allocateItemWithReserve, allocateRun, free } from "../memory/heap";
 import { FOR_WORK } from "../memory/margin";
 import { count } from "../stats";
 import { dropValue, weightOfItem } from "../value/value";
-import { expand, expandedLength, isRecent } from "./value";
+import { writePlain } from "./copies";
+import { expandedLength, isRecent } from "./value";
 
 /** Replaces a plain item, unless that would gain nothing or memory has run out. */
 export function storeCompressed(item: usize, value: usize, bytes: u32, mustGain: bool): void {
@@ -37,15 +38,16 @@ export function storeCompressed(item: usize, value: usize, bytes: u32, mustGain:
 }
 
 /**
- * Replaces a compressed item before an edit in place. It evicts nothing, but may use the margin.
+ * Replaces a compressed item before an edit in place, or because it `isHot`. It evicts nothing, but may use the margin.
  * Returns the new item, or 0 if out of memory.
  */
-export function storeExpanded(item: usize): usize {
+export function storeExpanded(item: usize, isHot: bool = false): usize {
   const fresh = newForm(item, expandedLength(item));
   if (fresh == 0) return 0;
-  expand(storedData(item), storedData(fresh));
+  writePlain(storedData(item), storedData(fresh));
   // An edit long after the last compression counts as the first, so the string is compressed again at once.
   if (expandedLength(item) >= COMPRESS_MIN && !isRecent(item)) setFlags(fresh, flagsOf(fresh) & ~RAW);
+  if (isHot) setFlags(fresh, flagsOf(fresh) | RAW);
   replaceForm(item, fresh);
   return fresh;
 }

@@ -1,8 +1,9 @@
 /**
- * Decides when a shard compresses its strings: from when they would no longer fit in plain form, and then as they are
- * written. That depends only on the data and the limits, so followers, restarted nodes and the targets of moves arrive
- * at the same memory use as the leader, and nothing about it is in the log.
+ * Decides when a shard compresses its values: from when they would no longer fit in plain form, and then as they are
+ * written. That depends only on the data and the limits, so followers, restarted nodes and the targets of moves need
+ * no more memory than the leader, and nothing about it is in the log.
  */
+import { Trie } from "../dict/header";
 import { bytesIn, ownPool, poolAt } from "../eviction/pools";
 import { COMPRESS_MAX } from "../layout/compression";
 import { MIB, PAGE } from "../layout/memory";
@@ -14,8 +15,9 @@ import { SLAB_PAGES, SLAB_SIZE } from "../memory/slab";
 import { raiseLimits } from "../snapshot/allowance";
 import { POOL_COUNT, state } from "../state";
 import { allowsCompression, beginSweep, compressesAll, hasTask, hasWork } from "./candidates";
-import { compressStep, forgetCandidates, retryDeferred } from "./step";
-import { STEP_BYTES } from "./task";
+import { findUntried, hasUntriedValues, isValueShared, workOfSearch } from "./fields";
+import { compressStep, expandHot, forgetCandidates, retryDeferred } from "./step";
+import { compressAtOnce, STEP_BYTES } from "./task";
 import { savedBytes } from "./value";
 
 /** Compression starts when 1/HEADROOM_SHARE of a limit is left, so that it can free memory before a key must go. */
@@ -114,10 +116,20 @@ function keepPace(): void {
   left = <i64>min(growth * HEADROOM_SHARE, BACKLOG_WORK);
   const allowed = s.bytesWhenDone + <u64>(sharePages() / BACKLOG_SHARE) * PAGE;
   while (left > 0 && s.usedBytes > allowed && hasWork()) left -= max<u32>(compressStep(false), 1);
+  if (s.hotItem != 0) expandHot();
   s.writtenBytes = 0;
   s.bytesAfterRun = s.usedBytes;
   if (!hasWork()) noteDone();
   s.changing = changing;
+}
+
+/** Call before `added` bytes are put into a hash that is being loaded. In plain form, it may exceed the whole limit. */
+export function compressDraft(draft: Trie, added: u32): void {
+  if (draft.untried / PAGE <= sharePages() / BACKLOG_SHARE || !isDue()) return;
+  for (let left = <i64>min(<u64>added * HEADROOM_SHARE, BACKLOG_WORK); left > 0 && hasUntriedValues(draft); ) {
+    const entry = findUntried(draft);
+    left -= entry == 0 || isValueShared(draft, entry) ? workOfSearch(draft) : compressAtOnce(draft, entry);
+  }
 }
 
 /** One step of housekeeping. Returns false if there is nothing to do. */

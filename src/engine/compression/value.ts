@@ -1,16 +1,16 @@
 /**
- * Compressed strings (layout/compression.ts). One never changes: an edit stores the string in plain form first
+ * Compressed values (layout/compression.ts). One never changes: an edit stores the string in plain form first
  * (form.ts). Its id tells it from all others of the server, so whatever is remembered under an id stays right.
  */
 import { hashOf } from "../index/hash";
-import { COMPRESSED, flagsOf, keyLength, keyOf, storedData, storedLength } from "../keyspace/item";
+import { COMPRESSED, flagsOf, keyLength, keyOf, storedData } from "../keyspace/item";
 import {
   COMPRESSED_BYTES, COMPRESSED_HEADER, COMPRESSED_ID, COMPRESSED_LENGTH, COMPRESSED_SLOT_BITS,
 } from "../layout/compression";
 import { SMALL_VALUE } from "../layout/growth-kinds";
 import { EXPANDED } from "../layout/memory";
 import { STAT_EXPANSIONS } from "../layout/stats";
-import { noteSharedSize, noteSizeAt, noteValueSize } from "../memory/largest";
+import { noteRunSize, noteSharedSize, noteSizeAt, noteValueSize } from "../memory/largest";
 import { decompress } from "../snapshot/rdb/lzf";
 import { state } from "../state";
 import { count } from "../stats";
@@ -26,7 +26,7 @@ export function isCompressed(item: usize): bool {
 
 /** The length of an item's compressed string in plain form. */
 export function expandedLength(item: usize): u32 {
-  return load<u32>(storedData(item), COMPRESSED_LENGTH);
+  return plainLength(storedData(item));
 }
 
 /** Writes the header before `bytes` of LZF. */
@@ -44,11 +44,20 @@ export function isRecent(item: usize): bool {
   return state().lastCompressedId - (load<u64>(storedData(item), COMPRESSED_ID) >> (SLOT_BITS + SHARD_BITS)) < RECENT;
 }
 
+@inline
+export function plainLength(value: usize): u32 {
+  return load<u32>(value, COMPRESSED_LENGTH);
+}
+
 export function expand(value: usize, to: usize): void {
-  const length = load<u32>(value, COMPRESSED_LENGTH);
-  // A wrong value must never reach a client.
-  if (!decompress(value + COMPRESSED_HEADER, load<u32>(value, COMPRESSED_BYTES), to, length)) unreachable();
+  expandUncounted(value, to);
   count(STAT_EXPANSIONS);
+}
+
+/** It needs no lock. */
+export function expandUncounted(value: usize, to: usize): void {
+  // A wrong value must never reach a client.
+  if (!decompress(value + COMPRESSED_HEADER, load<u32>(value, COMPRESSED_BYTES), to, plainLength(value))) unreachable();
 }
 
 /** Expands a value into the memory's one fixed area. Returns the address. */
@@ -57,14 +66,14 @@ export function expandInArea(value: usize): usize {
   return EXPANDED;
 }
 
-export function bytesSavedBy(item: usize): i64 {
-  return <i64>expandedLength(item) - <i64>storedLength(item);
+export function bytesSavedBy(value: usize): i32 {
+  return plainLength(value) - COMPRESSED_HEADER - load<u32>(value, COMPRESSED_BYTES);
 }
 
 /** Call when an item with COMPRESSED enters the index, with its `expandedWeight`. */
 export function countCompressed(item: usize, weight: u32): void {
   state().compressedValues++;
-  state().savedBytes += bytesSavedBy(item);
+  state().savedBytes += bytesSavedBy(storedData(item));
   // A copy of the key may take this much, and so may an edit.
   if (weight > SMALL_VALUE) noteSizeAt(<u32>hashOf(keyOf(item), keyLength(item)), weight);
   noteValueSize(weight);
@@ -73,7 +82,16 @@ export function countCompressed(item: usize, weight: u32): void {
 
 export function uncountCompressed(item: usize): void {
   state().compressedValues--;
-  state().savedBytes -= bytesSavedBy(item);
+  state().savedBytes -= bytesSavedBy(storedData(item));
+}
+
+/** Call with `sign` 1 for a new text with a compressed value, and with -1 before it is freed. */
+export function countCompressedField(value: usize, sign: i32): void {
+  const s = state();
+  s.compressedValues += sign;
+  s.compressedFields += sign;
+  s.savedBytes += sign * bytesSavedBy(value);
+  noteRunSize(plainLength(value));
 }
 
 /** This and the next may be read without the shard's lock. */

@@ -1,5 +1,6 @@
 /** Follows the reads, writes and removals of sampled keys, and counts their misses (layout/curve.ts). */
 import { command, now } from "../command/context";
+import { poolOf } from "../eviction/pools";
 import * as C from "../generated/commands";
 import { Root } from "../index/table";
 import { hasTagSet } from "../keyspace/extension";
@@ -81,7 +82,7 @@ export function sampleWrite(item: usize, hash: u64): void {
 function simulateValue(slot: u32, item: usize, count: u32): void {
   setWeight(slot, weightOfItem(item));
   setState(slot, STORED);
-  simulateWrite(slot, count);
+  simulateWrite(slot, count, poolOf(item));
 }
 
 /** Call before the item is freed. */

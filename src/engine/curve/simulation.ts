@@ -1,11 +1,14 @@
 /**
  * Simulates caches of several sizes on the sample (sample.ts). Each is a CLOCK over the slots that resembles the real
  * policy: a key that is read again outlasts one that is not, and a large one goes sooner. A key's counter is 0 if the
- * cache does not have it.
+ * cache does not have it. The more memory the real small queue has, the higher a new key's counter begins, so that the
+ * CLOCK turns into LRU.
  *
  * Sizes are multiples of what the real cache holds of the sample when it is full. That cancels most of the sample's
  * noise, and accounts for compression and for memory that no key has.
  */
+import { keepsNewKeys, weighsSizes } from "../eviction/bands";
+import { Pool } from "../eviction/pools";
 import { CURVE_EVICTED, CURVE_REAL_SIZE, CURVE_SIZES } from "../layout/curve";
 import { sharePages } from "../memory/grant";
 import { state } from "../state";
@@ -18,7 +21,7 @@ const COUNTER_BITS: u32 = 3;
 const COUNTER_MAX: u32 = 7;
 /** The lowest bit of each counter. */
 const ONES: u32 = 0x1249;
-/** The first count of a new key, and of one that returns. A read adds 2. */
+/** The lowest first count of a new key, and of one that returns. A read adds 2. */
 export const NEW_COUNT: u32 = 1;
 export const RETURNING_COUNT: u32 = 2;
 /** As in eviction/bands.ts. */
@@ -59,7 +62,9 @@ function setCounter(slot: u32, size: u32, count: u32): void {
 }
 
 /** Gives the key to the caches that lack it. */
-export function simulateWrite(slot: u32, count: u32): void {
+export function simulateWrite(slot: u32, least: u32, pool: Pool): void {
+  const count = min(least + <u32>(pool.smallShare * COUNTER_MAX), COUNTER_MAX);
+  const unweighed: f32 = !weighsSizes(pool) ? 1 : keepsNewKeys(pool) ? <f32>pool.smallShare : 0;
   const own = sample();
   const pages = own.fullPages != 0 && own.fullShare == sharePages() ? own.fullPages : sharePages();
   const realBytes = <f64>own.storedBytes * max(<f64>pages / max<u32>(state().usedPages, 1), 1) * compressionFactor();
@@ -67,18 +72,22 @@ export function simulateWrite(slot: u32, count: u32): void {
     if (counterOf(slot, size) == 0) setCounter(slot, size, count);
     const limit = realBytes * <f64>(1 << size) / <f64>(1 << CURVE_REAL_SIZE);
     const simulation = simulationAt(size);
-    for (let i: u32 = 0; i < EVICTIONS_MAX && <f64>simulation.bytes > limit && simulation.keys > 1; i++) evictIn(size);
+    for (let i: u32 = 0; i < EVICTIONS_MAX && <f64>simulation.bytes > limit && simulation.keys > 1; i++) {
+      evictIn(size, unweighed);
+    }
   }
 }
 
-function evictIn(size: u32): void {
+/** `unweighed`: the share of the memory in which sizes do not count. */
+function evictIn(size: u32, unweighed: f32): void {
   const simulation = simulationAt(size);
   const mean = <f32>simulation.bytes / <f32>simulation.keys;
   while (true) {
     const slot = nextIn(size, simulation.hand);
     simulation.hand = slot;
     // The hand takes 1 from an average key. A fraction is a chance.
-    const taken = <u32>(min(<f32>entryAt(slot).weight / mean, WEIGHT_RATIO_MAX) + nextFraction());
+    const ratio = min(<f32>entryAt(slot).weight / mean, WEIGHT_RATIO_MAX);
+    const taken = <u32>(ratio / (1 - unweighed + unweighed * ratio) + nextFraction());
     const count = counterOf(slot, size);
     setCounter(slot, size, count - min(taken, count));
     if (taken >= count) return;

@@ -3,7 +3,8 @@ import { nodeAt } from "../memory/node";
 import { blockSize } from "../memory/slab";
 import { BRANCH_BITS, BRANCH_SLOTS, childAt, countAt, isBranch, slotsOfChild } from "./branch";
 import {
-  bytesOfTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, NEVER, textField, TEXTS_PER_ENTRY,
+  bytesOfTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, NEVER, savedBytesOf, textField, textIn,
+  TEXTS_PER_ENTRY, untriedBytes,
 } from "./entry";
 import { asTrie, Dict, hashOfName, isTrie } from "./header";
 import { INDEX_ENTRY, leafContent, leafCount, leafEntry, leafHash, searchLeaf, trieNodeAt } from "./leaf";
@@ -13,14 +14,19 @@ import { isTextNode, nodeOfText } from "./text";
 /** Totals of the dict being checked. */
 let bytesSeen: u32 = 0;
 let expiringSeen: u32 = 0;
+let untriedSeen: u32 = 0;
+let savedSeen: i32 = 0;
 
 export function checkDict(dict: Dict): void {
   bytesSeen = 0;
   expiringSeen = 0;
+  untriedSeen = 0;
+  savedSeen = 0;
   let elements: u32 = 0;
   if (isTrie(dict)) {
     assert(nodeAt(asTrie(dict).root).depth == 0);
     elements = checkNode(asTrie(dict).root, changetype<usize>(dict), 0);
+    assert(untriedSeen == asTrie(dict).untried && savedSeen == asTrie(dict).saved);
   } else {
     for (; bytesSeen < dict.bytes; elements++) {
       const entry = packedStart(dict) + bytesSeen;
@@ -76,10 +82,12 @@ function checkLeaf(leaf: usize, prefix: u32): u32 {
     if (entryExpires(entry)) latest = max(latest, entryExpiry(entry));
     for (let part: u32 = 0; part < TEXTS_PER_ENTRY; part++) {
       const field = textField(entry, part);
-      if (field != 0 && isTextNode(load<u32>(field))) checkReference(nodeOfText(load<u32>(field)), leaf);
+      if (field != 0 && isTextNode(textIn(field))) checkReference(nodeOfText(textIn(field)), leaf);
     }
     content += INDEX_ENTRY + entrySize(entry);
     bytesSeen += bytesOfTexts(entry);
+    untriedSeen += untriedBytes(entry);
+    savedSeen += savedBytesOf(entry);
     expiringSeen += <u32>entryExpires(entry);
   }
   assert(content == leafContent(leaf));

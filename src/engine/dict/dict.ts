@@ -103,6 +103,8 @@ export function convertToTrie(dict: Dict): bool {
   trie.capacity = 0;
   trie.count = 0;
   trie.expiring = 0;
+  trie.untried = 0;
+  trie.saved = 0;
   trie.bytes = blockSize(trie.root);
   for (let entry = packedStart(dict); entry < packedEnd(dict); entry += plainEntrySize(entry)) {
     if (putInTrie(trie, hashOfName(entryName(entry)), entry) < 0) {

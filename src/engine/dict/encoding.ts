@@ -3,7 +3,7 @@ import { readSigned } from "../base/decimal";
 import { Span, spanData, spanLength } from "../base/span";
 import { TYPE_HASH } from "../keyspace/item";
 import { state } from "../state";
-import { entryExpires, entryName, entryValue } from "./entry";
+import { entryExpires, entryName, valueLength } from "./entry";
 import { Dict, HASHTABLE, INTSET, LISTPACK, LISTPACK_EX } from "./header";
 
 /** The encoding once `entry` has been put and the dict has `elements` elements. */
@@ -12,7 +12,7 @@ export function encodingWith(dict: Dict, entry: usize, elements: u32): u8 {
   const s = state();
   const name = entryName(entry);
   if (dict.type == TYPE_HASH) {
-    const longest = max(spanLength(name), spanLength(entryValue(entry)));
+    const longest = max(spanLength(name), valueLength(entry));
     if (elements > s.hashListpackEntries || longest > s.hashListpackValue) return HASHTABLE;
     return entryExpires(entry) ? LISTPACK_EX : dict.encoding;
   }

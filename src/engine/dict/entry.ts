@@ -4,12 +4,14 @@
  *   u8 length of the name (127: it is a text), bit 7: expires | u8 length of the value (255: it is a text)
  *   name | value | [ i64 expiry in ms ]
  *
- * A text (text.ts) is stored as its u32 address. Entries are not aligned. An entry's address is valid until the dict
- * changes or `makeSpace` runs; that of a pinned dict, until it is freed.
+ * A text (text.ts) is stored as its u32 address, that of a value with VALUE_FLAGS. Entries are not aligned. An entry's
+ * address is valid until the dict changes or `makeSpace` runs; that of a pinned dict, until it is freed.
  */
 import { copyBytes, equalBytes } from "../base/bytes";
 import { blobSpan, Span, span, spanData, spanLength } from "../base/span";
-import { blobData, blobLength } from "../keyspace/blob";
+import { forgetCopy, plainData } from "../compression/copies";
+import { bytesSavedBy, countCompressedField, plainLength } from "../compression/value";
+import { blobData, blobLength, isShared } from "../keyspace/blob";
 import { sizeOf } from "../memory/heap";
 import { dropText, newText, shareText } from "./text";
 
@@ -17,6 +19,10 @@ const ENTRY_HEADER: u32 = 2;
 const NAME_IS_TEXT: u32 = 127;
 const VALUE_IS_TEXT: u32 = 255;
 const HAS_EXPIRY: u32 = 128;
+/** Compression has looked at the value, and the text has it in compressed form (compression/fields.ts). */
+export const VALUE_TRIED: u32 = 1;
+export const VALUE_COMPRESSED: u32 = 2;
+export const VALUE_FLAGS: u32 = 3;
 /** The expiry of an element that has none. */
 export const NEVER: i64 = i64.MAX_VALUE;
 
@@ -53,10 +59,54 @@ export function entryName(entry: usize): Span {
   return code == NAME_IS_TEXT ? textSpan(load<u32>(entry + ENTRY_HEADER)) : span(entry + ENTRY_HEADER, code);
 }
 
+/** Those of a compressed value are the bytes of a plain copy, which are valid only until another is asked for. */
 @inline
 export function entryValue(entry: usize): Span {
   const code = valueCode(entry);
-  return code == VALUE_IS_TEXT ? textSpan(load<u32>(valueStart(entry))) : span(valueStart(entry), code);
+  return code == VALUE_IS_TEXT ? longValue(entry) : span(valueStart(entry), code);
+}
+
+function longValue(entry: usize): Span {
+  const value = compressedValue(entry);
+  return value == 0 ? textSpan(valueText(entry)) : span(plainData(value), plainLength(value));
+}
+
+/** It expands nothing. */
+@inline
+export function valueLength(entry: usize): u32 {
+  if (valueCode(entry) != VALUE_IS_TEXT) return valueCode(entry);
+  const value = compressedValue(entry);
+  return value == 0 ? blobLength(valueText(entry)) : plainLength(value);
+}
+
+/** 0 if the value is no text. */
+@inline
+export function valueText(entry: usize): usize {
+  return valueCode(entry) == VALUE_IS_TEXT ? textIn(valueStart(entry)) : 0;
+}
+
+@inline
+export function valueFlags(entry: usize): u32 {
+  return valueCode(entry) == VALUE_IS_TEXT ? load<u32>(valueStart(entry)) & VALUE_FLAGS : 0;
+}
+
+@inline
+export function setValueText(entry: usize, stored: usize, flags: u32): void {
+  store<u32>(valueStart(entry), <u32>stored | flags);
+}
+
+/** The address of the value in the layout of layout/compression.ts, or 0 if it is plain. */
+@inline
+export function compressedValue(entry: usize): usize {
+  return (valueFlags(entry) & VALUE_COMPRESSED) != 0 ? blobData(valueText(entry)) : 0;
+}
+
+export function untriedBytes(entry: usize): u32 {
+  return valueText(entry) != 0 && valueFlags(entry) == 0 ? blobLength(valueText(entry)) : 0;
+}
+
+export function savedBytesOf(entry: usize): i32 {
+  return compressedValue(entry) == 0 ? 0 : bytesSavedBy(compressedValue(entry));
 }
 
 @inline
@@ -107,17 +157,32 @@ export function textField(entry: usize, part: u32): usize {
   return valueCode(entry) == VALUE_IS_TEXT ? valueStart(entry) : 0;
 }
 
+/** The text at a result of `textField`. */
+@inline
+export function textIn(field: usize): usize {
+  return load<u32>(field) & ~VALUE_FLAGS;
+}
+
+export function dropTextIn(field: usize, leaf: usize): void {
+  const stored = textIn(field);
+  if ((load<u32>(field) & VALUE_COMPRESSED) != 0 && !isShared(stored)) {
+    countCompressedField(blobData(stored), -1);
+    forgetCopy(blobData(stored));
+  }
+  dropText(stored, leaf);
+}
+
 export function shareTexts(entry: usize, leaf: usize): void {
   for (let part: u32 = 0; part < TEXTS_PER_ENTRY; part++) {
     const field = textField(entry, part);
-    if (field != 0) shareText(load<u32>(field), leaf);
+    if (field != 0) shareText(textIn(field), leaf);
   }
 }
 
 export function dropTexts(entry: usize, leaf: usize): void {
   for (let part: u32 = 0; part < TEXTS_PER_ENTRY; part++) {
     const field = textField(entry, part);
-    if (field != 0) dropText(load<u32>(field), leaf);
+    if (field != 0) dropTextIn(field, leaf);
   }
 }
 
@@ -126,7 +191,7 @@ export function bytesOfTexts(entry: usize): u32 {
   let bytes: u32 = 0;
   for (let part: u32 = 0; part < TEXTS_PER_ENTRY; part++) {
     const field = textField(entry, part);
-    if (field != 0) bytes += sizeOf(load<u32>(field));
+    if (field != 0) bytes += sizeOf(textIn(field));
   }
   return bytes;
 }

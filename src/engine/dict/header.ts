@@ -44,6 +44,9 @@ export class Dict {
 @unmanaged
 export class Trie extends Dict {
   root: usize;
+  /** The length of the values that compression has not tried, and how much shorter it has made others (entry.ts). */
+  untried: u32;
+  saved: i32;
 }
 
 /** Most bytes of entries in a packed dict. With its header it fits an item's inline value and a slab block. */
@@ -58,6 +61,12 @@ export function isTrie(dict: Dict): bool {
 @inline
 export function asTrie(dict: Dict): Trie {
   return changetype<Trie>(dict);
+}
+
+/** About what `bytes` would be without compression. */
+@inline
+export function expandedBytes(dict: Dict): u64 {
+  return <u64>dict.bytes + <u64>(isTrie(dict) ? max(asTrie(dict).saved, 0) : 0);
 }
 
 /** Bytes that the dict takes in its item or block. */

@@ -1,7 +1,7 @@
 /** Repairs a trie after compaction has copied one of its nodes to another block. */
 import { NODE_TEXT, nodeAt } from "../memory/node";
 import { BRANCH_SLOTS, childAt, isBranch, setChild } from "./branch";
-import { textField, TEXTS_PER_ENTRY } from "./entry";
+import { textField, textIn, TEXTS_PER_ENTRY, VALUE_FLAGS } from "./entry";
 import { Trie } from "./header";
 import { leafCount, leafEntry } from "./leaf";
 import { isTextNode, nodeOfText, textOfNode } from "./text";
@@ -29,8 +29,8 @@ function relinkTexts(leaf: usize, from: usize, to: usize): void {
     for (let part: u32 = 0; part < TEXTS_PER_ENTRY; part++) {
       const field = textField(leafEntry(leaf, i), part);
       if (field == 0) continue;
-      const stored: usize = load<u32>(field);
-      if (nodeOfText(stored) == from) store<u32>(field, <u32>textOfNode(to));
+      const stored = textIn(field);
+      if (nodeOfText(stored) == from) store<u32>(field, <u32>textOfNode(to) | (load<u32>(field) & VALUE_FLAGS));
       else if (from == 0 && isTextNode(stored)) nodeAt(nodeOfText(stored)).parent = leaf;
     }
   }

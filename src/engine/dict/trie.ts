@@ -10,7 +10,9 @@ import { addToGarbage, nodeAt, releaseNode } from "../memory/node";
 import { state } from "../state";
 import { isBound, narrowBounds } from "./bounds";
 import { addToCount, BRANCH_BITS, branchSlot, childAt, isBranch } from "./branch";
-import { bytesOfTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, NEVER } from "./entry";
+import {
+  bytesOfTexts, entryExpires, entryExpiry, entryHasTexts, entryName, entrySize, NEVER, savedBytesOf, untriedBytes,
+} from "./entry";
 import { ABSENT, ADDED, EXISTED, NOT_ALLOCATED, REMOVED, Trie } from "./header";
 import {
   freeLeaf, INDEX_ENTRY, insertInLeaf, leafContent, leafCount, leafEntry, leafHash, leafSpace, overwriteInLeaf,
@@ -121,7 +123,7 @@ export function purgeLeaf(trie: Trie, leaf: usize, time: i64): bool {
   return true;
 }
 
-function isPathShared(trie: Trie, nameHash: u32): bool {
+export function isPathShared(trie: Trie, nameHash: u32): bool {
   let node = trie.root;
   while (nodeAt(node).references == 1 && isBranch(node)) node = childAt(node, branchSlot(node, nameHash));
   return nodeAt(node).references != 1;
@@ -136,10 +138,16 @@ function removeAt(trie: Trie, leaf: usize, i: u32): void {
 
 /** Adds an entry to the header's totals (`sign` 1) or subtracts it (-1). */
 @inline
-function account(trie: Trie, entry: usize, sign: i32): void {
+export function account(trie: Trie, entry: usize, sign: i32): void {
   trie.count += sign;
   if (entryExpires(entry)) trie.expiring += sign;
-  if (entryHasTexts(entry)) trie.bytes += sign * bytesOfTexts(entry);
+  if (entryHasTexts(entry)) accountTexts(trie, entry, sign);
+}
+
+function accountTexts(trie: Trie, entry: usize, sign: i32): void {
+  trie.bytes += sign * bytesOfTexts(entry);
+  trie.untried += sign * untriedBytes(entry);
+  trie.saved += sign * savedBytesOf(entry);
 }
 
 @inline

@@ -2,8 +2,9 @@
  * Weighs sizes in eviction. A pool has a small and a main queue for each *band* of weights, and eviction draws the
  * queue of each entry that it examines by the queues' bytes. So a key that is four times as large is examined four
  * times as often, and must be read four times as often to stay. Without POLICY_BY_SIZE, all keys are in band 0.
+ * Under LRU, so are those in the small queue.
  */
-import { POLICY_BY_SIZE } from "../layout/policy";
+import { POLICY_BY_FREQUENCY, POLICY_BY_SIZE } from "../layout/policy";
 import { POOL_ENTRY, state } from "../state";
 import { Fifo } from "./fifo";
 import { Pool } from "./pools";
@@ -22,10 +23,21 @@ export function weighsSizes(pool: Pool): bool {
   return (pool.policy & POLICY_BY_SIZE) != 0;
 }
 
+/** LRU: whatever is written passes through the one small queue, so it stays until that has turned over. */
+@inline
+export function keepsNewKeys(pool: Pool): bool {
+  return (pool.policy & POLICY_BY_FREQUENCY) == 0;
+}
+
+@inline
+function hasBands(pool: Pool, isMain: bool): bool {
+  return weighsSizes(pool) && (isMain || !keepsNewKeys(pool));
+}
+
 /** The bands end at 256 bytes, 1 KiB, 4 KiB and so on. The last has all from 1 MiB. */
 @inline
-export function bandOf(pool: Pool, weight: u32): u32 {
-  return weighsSizes(pool) ? min(BANDS - 1, (25 - clz<u32>(weight | 64)) >> 1) : 0;
+export function queueFor(pool: Pool, isMain: bool, weight: u32): Fifo {
+  return queueIn(pool, isMain, hasBands(pool, isMain) ? min(BANDS - 1, (25 - clz<u32>(weight | 64)) >> 1) : 0);
 }
 
 @inline
@@ -41,7 +53,7 @@ export function bytesInQueues(pool: Pool, isMain: bool): u64 {
   return bytes;
 }
 
-function itemsInQueues(pool: Pool): u32 {
+export function itemsInQueues(pool: Pool): u32 {
   let items: u32 = 0;
   for (let band: u32 = 0; band < BANDS; band++) {
     items += queueIn(pool, false, band).live + queueIn(pool, true, band).live;
@@ -70,6 +82,7 @@ function shareOf(queue: Fifo, mean: u64): u64 {
 
 /** Draws one of the small queues, or of the main ones. Some of them must have bytes. */
 export function drawQueue(pool: Pool, isMain: bool, mean: u64): Fifo {
+  if (!hasBands(pool, isMain)) return queueIn(pool, isMain, 0);
   let total: u64 = 0;
   for (let band: u32 = 0; band < BANDS; band++) total += shareOf(queueIn(pool, isMain, band), mean);
   assert(total != 0);

@@ -16,7 +16,7 @@ import { ITEMS, NODES, releaseIdle, sizeClass, SLAB_PAGES, SLAB_SIZE } from "../
 import { snapshotBytes } from "../snapshot/allowance";
 import { CLASS_COUNT, state } from "../state";
 import { canEvict, evict, pickVictim } from "./policy";
-import { adopt } from "./queues";
+import { requeue } from "./queues";
 import { hasGarbage, liveBytes, usedBytes } from "./usage";
 import { isLargeVictim } from "./victim-age";
 
@@ -139,7 +139,7 @@ export function evictSome(): bool {
     if (victim == 0) return i != 0;
     const isLarge = isLargeVictim(victim);
     if (isLarge && s.sharesBudget && settleBudget() != BUDGET_GIVE) {
-      adopt(victim);
+      requeue(victim);
       break;
     }
     evict(victim);

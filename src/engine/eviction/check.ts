@@ -44,7 +44,7 @@ export function queueError(isMain: bool): f64 {
 export function databaseBytesError(): f64 {
   if (ASC_NO_ASSERT) return 0;
   let error: f64 = 0;
-  compressed = 0;
+  compressed = state().compressedFields;
   for (let i: u32 = 0; i < DATABASE_COUNT; i++) {
     weight = 0;
     visitAll(rootOf(i), weighInDatabase);

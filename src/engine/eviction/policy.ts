@@ -16,7 +16,7 @@ import { sweepEvicted } from "../search/sweep";
 import { DATABASE_COUNT, state } from "../state";
 import { count } from "../stats";
 import { hasQueues, kindOf, poolAt, SHARED_POOL } from "./pools";
-import { adopt, nextVictim, takeAsVictim } from "./queues";
+import { adopt, nextVictim, requeue, takeAsVictim } from "./queues";
 import { noteVictim } from "./victim-age";
 
 /** Random probes for a volatile item before falling back to the timer wheel. */
@@ -106,7 +106,7 @@ function soonerThan(victim: usize): usize {
   for (let i: u32 = 0; i < EXPIRY_SAMPLES && rootOf(database).use == USE_LIVE; i++) {
     const item = randomItemOf(database);
     if ((flagsOf(item) & VOLATILE) == 0 || expiryOf(item) >= expiryOf(victim) || !takeAsVictim(item)) continue;
-    adopt(victim);
+    requeue(victim);
     victim = item;
   }
   return victim;

@@ -22,6 +22,12 @@ export class Pool {
   /** bands.ts: the last draws among the small queues and among the main ones. */
   smallDraw: u32;
   mainDraw: u32;
+  /** balance.ts: the part of the bytes for the small queues, and the last misses in a row: negative for the main ones. */
+  smallShare: f64;
+  streak: i32;
+  /** The small queues' victims since the main ones were in demand, and the bytes to examine in those regardless. */
+  quietVictims: u32;
+  mainDue: f64;
 }
 
 export const SHARED_POOL: u32 = 0;

@@ -1,7 +1,8 @@
 /**
  * S3-FIFO (Yang et al., "FIFO queues are all you need for cache eviction", SOSP 2023): new keys enter a small queue;
- * those that are read again before they reach its end move to the main queue, the others leave and are remembered as
- * ghosts. In the main queue a key that was read is reinserted with its access count decremented.
+ * those that are used before they reach its end move to the main queue, the others leave and are remembered as ghosts.
+ * In the main queue a key that was used is reinserted with a lower access count. The queues' shares of the
+ * memory follow the traffic (balance.ts).
  *
  * The LRM policies use the main queue alone, which makes it a CLOCK: a replaced item goes to the tail, and one that is
  * changed in place gets one more round.
@@ -10,7 +11,7 @@
  * weight is reported here, so this file also counts the bytes of each database, and tells compression.
  */
 import { sizeCode } from "../base/size-code";
-import { noteWritten } from "../compression/candidates";
+import { noteKept, noteWritten } from "../compression/candidates";
 import { countCompressed, isCompressed, uncountCompressed } from "../compression/value";
 import { hashOf } from "../index/hash";
 import { databaseRoot } from "../keyspace/databases";
@@ -24,21 +25,20 @@ import { isLiveItem } from "../memory/blocks";
 import { noteSizeAt, noteValueSize } from "../memory/largest";
 import { countUnowned } from "../snapshot/allowance";
 import { POOL_COUNT, state } from "../state";
-import { expandedWeight, weightOfItem } from "../value/value";
-import { bandOf, BANDS, bytesInQueues, drawQueue, ghostLifetime, meanWeight, queueIn, weighsSizes } from "./bands";
+import { expandedWeight, isHashTrie, weightOfItem } from "../value/value";
+import { favoursNewKeys, isMainNext, noteMainExamined, noteMiss, noteSmallVictim, resetBalance } from "./balance";
+import { BANDS, bytesInQueues, drawQueue, ghostLifetime, keepsNewKeys, meanWeight, queueFor, queueIn } from "./bands";
 import { clearFifo, Fifo, pop, push } from "./fifo";
-import { addGhost, dropGhosts, NO_GHOST, resizeGhosts, takeGhost } from "./ghost";
+import { addGhost, ageOfGhost, dropGhosts, isFromMain, removeGhost, resizeGhosts } from "./ghost";
 import { hasQueues, kindOf, Pool, poolAt, poolOf } from "./pools";
 
-/** The small queue gets 1/SMALL_SHARE of all bytes, but at least SMALL_FLOOR, so that it holds more than a few keys. */
-const SMALL_SHARE: u64 = 10;
-const SMALL_FLOOR: u64 = 65536;
+/** The table of ghosts is reviewed whenever the number of queued items is a multiple of this. */
+const GHOSTS_EVERY: u32 = 64;
 const STALE_MIN: u32 = 1024;
 
 @inline
 function queueOf(item: usize, weight: u32): Fifo {
-  const pool = poolOf(item);
-  return queueIn(pool, (flagsOf(item) & MAIN) != 0, bandOf(pool, weight));
+  return queueFor(poolOf(item), (flagsOf(item) & MAIN) != 0, weight);
 }
 
 @inline
@@ -76,19 +76,34 @@ export function noteVolatile(item: usize, hash: u64): void {
 
 function admit(item: usize, hash: u64, weight: u32): void {
   if (!isKept(item)) return;
-  const age = takeGhost(hash);
-  const back = age != NO_GHOST && age <= ghostLifetime(poolOf(item), weight);
+  const pool = poolOf(item);
+  const ghost = noteMiss(pool, hash);
+  const isBack = ghost != 0 && !isFromMain(ghost) && ageOfGhost(ghost) <= ghostLifetime(pool, weight);
+  if (ghost != 0) removeGhost(ghost);
+  const flags = !isBack ? 0 : keepsNewKeys(pool) ? inSmallQueue(MAIN) : MAIN;
   setFlags(item, flagsOf(item) & ~QUEUE_BITS);
-  enqueue(item, back ? MAIN : 0, 0, weight);
+  enqueue(item, flags & MAIN, flags & COUNT_MASK, weight);
+}
+
+/** The flags with which an item passes through the small queue, but keeps a place that it has earned in the main one. */
+@inline
+function inSmallQueue(flags: u32): u32 {
+  return (flags & MAIN) == 0 ? flags : (flags & ~MAIN) | COUNT_ONE;
 }
 
 /** Queues an item that predates the current policy. */
 export function adopt(item: usize): void {
   const flags = flagsOf(item);
   if (isQueued(flags)) return;
-  if (isKept(item)) enqueue(item, 0, carriedAccesses(item, flags), weightOfItem(item));
+  if (isKept(item)) enqueue(item, 0, carriedAccesses(item, inSmallQueue(flags)), weightOfItem(item));
   // Clear the stale flag, or it would become valid when the era flips back.
   else setFlags(item, flags & ~QUEUED);
+}
+
+/** `noteReplacement` for a write. */
+@inline
+export function noteRewritten(item: usize, oldFlags: u32): void {
+  noteReplacement(item, (oldFlags & MAIN) != 0 && keepsNewKeys(poolOf(item)) ? inSmallQueue(oldFlags) : oldFlags);
 }
 
 /** Called when an item took the place of another one with the same key, for which `noteLeaving` was called. */
@@ -104,7 +119,20 @@ export function noteReplacement(item: usize, oldFlags: u32): void {
 @inline
 function noteForm(item: usize): void {
   if (isCompressed(item)) countCompressed(item, expandedWeight(item));
-  else noteWritten(item);
+  else noteEdited(item);
+}
+
+/** Call after the elements of a dict have changed in place. */
+@inline
+export function noteEdited(item: usize): void {
+  if (state().compressedFields != 0 && isHashTrie(item)) noteExpandedSize(item);
+  noteWritten(item);
+}
+
+function noteExpandedSize(item: usize): void {
+  const weight = expandedWeight(item);
+  noteValueSize(weight);
+  if (weight > SMALL_VALUE) noteLarge(item, weight);
 }
 
 function noteLarge(item: usize, bytes: u32): void {
@@ -121,13 +149,13 @@ function enqueue(item: usize, queueBit: u32, accesses: u32, weight: u32): void {
   const pool = poolOf(item);
   const isClock = (pool.policy & POLICY_BY_MODIFICATION) != 0;
   if (isClock) queueBit = MAIN;
-  const queue = queueIn(pool, queueBit != 0, bandOf(pool, weight));
+  const queue = queueFor(pool, queueBit != 0, weight);
   trim(queue);
   if (!push(queue, <u32>item | tag)) return;
   setFlags(item, (flagsOf(item) & ~QUEUE_BITS) | QUEUED | s.era | queueBit | accesses | (tag << TAG_SHIFT));
   queue.live++;
   queue.bytes += weight;
-  if ((++s.queuedItems & 1023) == 0 && !isClock) resizeGhosts(s.queuedItems);
+  if (++s.queuedItems % GHOSTS_EVERY == 0 && !isClock) resizeGhosts(s.queuedItems);
 }
 
 /**
@@ -225,28 +253,55 @@ export function nextVictim(pool: Pool): usize {
     const small = bytesInQueues(pool, false);
     const main = bytesInQueues(pool, true);
     if (small + main == 0) return 0;
-    const isMain = main != 0 && small <= max<u64>((small + main) / SMALL_SHARE, SMALL_FLOOR);
-    const item = popValid(drawQueue(pool, isMain, mean));
-    if (item == 0) continue;
-    const accesses = flagsOf(item) & COUNT_MASK;
-    const weight = weightOfItem(item);
-    dequeue(item, weight);
-    if (isMain) {
-      if (accesses == 0) return item;
-      enqueue(item, MAIN, accesses - COUNT_ONE, weight);
-    } else if (accesses >= accessesToPromote(pool, weight, mean)) {
-      enqueue(item, MAIN, 0, weight);
-    } else {
-      addGhost(hashOf(keyOf(item), keyLength(item)));
-      return item;
-    }
+    const victim = examine(pool, drawQueue(pool, isMainNext(pool, small, main), mean));
+    if (victim != 0) return victim;
   }
 }
 
-/** A key that is clearly smaller than the average costs little if its one read was the last. */
-@inline
-function accessesToPromote(pool: Pool, weight: u32, mean: u64): u32 {
-  return weighsSizes(pool) && <u64>weight < mean - mean / 8 ? COUNT_ONE : 2 * COUNT_ONE;
+/** Dequeues the oldest item, and returns it if it has not been used. Otherwise it goes to the main queue. */
+function examine(pool: Pool, queue: Fifo): usize {
+  const item = popValid(queue);
+  if (item == 0) return 0;
+  const isMain = (flagsOf(item) & MAIN) != 0;
+  const accesses = flagsOf(item) & COUNT_MASK;
+  const weight = weightOfItem(item);
+  dequeue(item, weight);
+  if (isMain) noteMainExamined(pool, weight);
+  if (accesses == 0) return item;
+  noteKept(item);
+  // A new key's uses may be one burst. Where keys soon go out of use, further rounds would mostly be those of dead ones.
+  const isLasting = isMain && !favoursNewKeys(pool);
+  enqueue(item, MAIN, isLasting ? accesses - COUNT_ONE : accesses == COUNT_MASK ? COUNT_ONE : 0, weight);
+  return 0;
+}
+
+/** Puts a victim that is not evicted yet at the end of the queue that it came from. */
+export function requeue(item: usize): void {
+  const flags = flagsOf(item);
+  if (!isQueued(flags) && isKept(item)) enqueue(item, flags & MAIN, flags & COUNT_MASK, weightOfItem(item));
+}
+
+/**
+ * Moves the queue of the leader's victim on to the next unused item, as the leader has done. So a follower promotes and
+ * ages about the same keys, and is ready to take over.
+ */
+export function followVictim(victim: usize): void {
+  if (!isQueued(flagsOf(victim)) || !isKept(victim)) return;
+  const queue = queueOf(victim, weightOfItem(victim));
+  let unused: usize = 0;
+  while (unused == 0 && queue.live != 0) unused = examine(poolOf(victim), queue);
+  if (unused != 0 && unused != victim) requeue(unused);
+}
+
+/** Call before an evicted item is freed. */
+export function noteEviction(item: usize, hash: u64): void {
+  // A dry run replays evictions, and rolls them back.
+  if (!isKept(item) || countsOnlyChanges(item) || state().journaling != 0) return;
+  const isMain = (flagsOf(item) & MAIN) != 0;
+  const weight = weightOfItem(item);
+  state().evictedBytes += weight;
+  addGhost(hash, isMain);
+  if (!isMain) noteSmallVictim(poolOf(item), weight);
 }
 
 /** Pops stale entries and one valid one, whose item it returns. Returns 0 if there is none. */
@@ -276,6 +331,7 @@ export function clearQueues(): void {
       clearFifo(queueIn(poolAt(i), false, band));
       clearFifo(queueIn(poolAt(i), true, band));
     }
+    resetBalance(poolAt(i));
   }
   state().queuedItems = 0;
   dropGhosts();

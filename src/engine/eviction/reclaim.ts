@@ -22,7 +22,7 @@ import { count } from "../stats";
 import { BLOCKS_PER_STEP, freeNodes } from "../value/nodes";
 import { reportBudget } from "./budget";
 import { evict, pickVictim } from "./policy";
-import { adopt } from "./queues";
+import { requeue } from "./queues";
 import { isLargeVictim } from "./victim-age";
 
 /** Victims between two attempts to empty a slab, unless fewer have a slab's bytes. */
@@ -87,7 +87,7 @@ function evictFor(size: u32): bool {
       if (victim == 0) break;
       if (state().sharesBudget && isLargeVictim(victim) && canAllocate(size)) {
         // Requeuing may itself take a page.
-        adopt(victim);
+        requeue(victim);
         if (canAllocate(size)) return true;
       }
       evict(victim);

@@ -2,9 +2,7 @@
 import { reviewCompression } from "../compression/schedule";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { DATABASES_MAX } from "../layout/placement";
-import {
-  POLICY_BY_FREQUENCY, POLICY_BY_MODIFICATION, POLICY_COMPRESSES, POLICY_COMPRESSES_ALL, POLICY_NONE,
-} from "../layout/policy";
+import { POLICY_BY_MODIFICATION, POLICY_COMPRESSES, POLICY_COMPRESSES_ALL, POLICY_NONE } from "../layout/policy";
 import { POOL_COUNT, state } from "../state";
 import { restartLimit, setQuota } from "./limits";
 import { adoptSome } from "./policy";
@@ -12,7 +10,7 @@ import { hasQueues, kindOf, ownPool, poolAt, poolOfDatabase, SHARED_POOL } from 
 import { beginEra, clearQueues } from "./queues";
 
 /** The flags of a policy that can change without a change to the queues. */
-const NOT_FOR_QUEUES: u32 = POLICY_BY_FREQUENCY | POLICY_COMPRESSES | POLICY_COMPRESSES_ALL;
+const NOT_FOR_QUEUES: u32 = POLICY_COMPRESSES | POLICY_COMPRESSES_ALL;
 
 /** Gives a database its own policy, and a limit unless that is 0, from the next `setPolicy` to the one after it. */
 export function addDatabaseRule(logical: u32, policy: u32, limit: f64): void {

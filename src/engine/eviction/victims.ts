@@ -28,7 +28,7 @@ import { array, bulk, integer } from "../wire/resp";
 import { isJournaling } from "../unit/records";
 import { canEvict, pickPool, pickVictimIn } from "./policy";
 import { kindOf, ownPool, poolAt, SHARED_POOL } from "./pools";
-import { adopt } from "./queues";
+import { followVictim, requeue } from "./queues";
 import { closeGaps } from "./reclaim";
 import { hasGarbage } from "./usage";
 
@@ -106,7 +106,7 @@ function listPicked(wanted: i64, most: u32, logical: i32): u32 {
     store<u32>(SCRATCH_LIST + (listed++ << 2), <u32>item);
     bytes += bytesFreedBy(item);
   }
-  for (let i: u32 = 0; i < listed; i++) adopt(itemAt(i));
+  for (let i: u32 = 0; i < listed; i++) requeue(itemAt(i));
   return listed;
 }
 
@@ -124,6 +124,7 @@ export function evictCommand(): void {
     const keyHash = hashOf(argData(key), argLength(key));
     const item = find(root, argData(key), argLength(key), keyHash);
     if (item != 0 && (!onlyVolatile || (flagsOf(item) & VOLATILE) != 0)) {
+      if (state().isFollower && !isJournaling()) followVictim(item);
       noteItem(NOTE_EVICTED, item);
       removeItem(root, lastSlot(), keyHash, item, true);
       sweepEvicted();

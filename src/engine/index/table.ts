@@ -140,6 +140,26 @@ function findStashed(segment: usize, fingerprint: u32, key: usize, keyBytes: u32
   return 0;
 }
 
+/** An item whose key has this hash, or 0. */
+export function findByHash(root: Root, hash: u64): usize {
+  if (root.directory == 0) return 0;
+  const segment = segmentOf(entryFor(root, <u32>hash));
+  const home = bucketAt(segment, homeIndex(highOf(hash)));
+  let item = itemWithHash(home, hash);
+  for (let i = HOME_BUCKETS; item == 0 && stashed(home) != 0 && i < SEGMENT_BUCKETS; i++) {
+    item = itemWithHash(bucketAt(segment, i), hash);
+  }
+  return item;
+}
+
+function itemWithHash(bucket: usize, hash: u64): usize {
+  for (let bits = matches(bucket, fingerprintOf(highOf(hash))); bits != 0; bits &= bits - 1) {
+    const item: usize = load<u32>(slotAt(bucket, ctz<u32>(bits)));
+    if (hashOf(keyOf(item), keyLength(item)) == hash) return item;
+  }
+  return 0;
+}
+
 /** The slot of an item that is in the table. */
 export function slotOf(root: Root, item: usize, hash: u64): usize {
   return slotOfItem(segmentOf(entryFor(root, <u32>hash)), highOf(hash), item);

@@ -3,7 +3,10 @@ import { clock, command, database, isFrozen, noTouch, now } from "../command/con
 import { isWriteCommand } from "../command/logged";
 import { sampleAbsence, sampleLookup, sampleRemoval } from "../curve/follow";
 import { isSampled } from "../curve/sample";
-import { countsOnlyChanges, notePersisted, noteVolatile } from "../eviction/queues";
+import { noteMiss } from "../eviction/balance";
+import { poolAt } from "../eviction/pools";
+import { countsOnlyChanges, noteEviction, notePersisted, noteVolatile } from "../eviction/queues";
+import { shareRead } from "../eviction/shared-reads";
 import { announceEarly, announceRemoval } from "../expiry/announce";
 import { stayBeforeExpiry } from "../expiry/undecided";
 import { keyWheel, schedule, unschedule } from "../expiry/wheel";
@@ -110,7 +113,12 @@ export function findToInspect(root: Root, key: usize, keyBytes: u32, keyHash: u6
   const item = find(root, key, keyBytes, keyHash);
   count(item == 0 ? STAT_MISSES : STAT_HITS);
   if (isSampled(keyHash)) sampleLookup(root, keyHash, item);
+  if (item == 0 && state().hasGhosts) countMiss(root, keyHash);
   return item;
+}
+
+function countMiss(root: Root, keyHash: u64): void {
+  if (!noTouch && noteMiss(poolAt(root.pool), keyHash) != 0) shareRead(keyHash, false);
 }
 
 /** Like `findToInspect`, and also emits a note on a miss. */
@@ -124,8 +132,15 @@ export function findToPeek(root: Root, key: usize, keyBytes: u32, keyHash: u64):
 /** `find` for a command that reads the value: counts hit or miss, and the access. */
 export function findToRead(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize {
   const item = findToPeek(root, key, keyBytes, keyHash);
-  if (item != 0 && !noTouch) touch(item);
+  if (item != 0 && !noTouch) countRead(item, keyHash);
   return item;
+}
+
+/** `touch` for a command that may run on this node alone. */
+@inline
+export function countRead(item: usize, keyHash: u64): void {
+  touch(item);
+  shareRead(keyHash, true);
 }
 
 /** Counts an access. The LRM policies count only changes (`preserve`). */
@@ -141,6 +156,7 @@ export function touch(item: usize): void {
 export function removeItem(root: Root, at: usize, keyHash: u64, item: usize, isEviction: bool = false): void {
   if (hasWaitedKeys()) signalRemoval(item, keyHash);
   if (isSampled(keyHash)) sampleRemoval(item, keyHash, isEviction);
+  if (isEviction) noteEviction(item, keyHash);
   remove(root, at, keyHash);
   disposeItem(root, item);
 }

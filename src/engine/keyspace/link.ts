@@ -5,7 +5,7 @@ import { followChange } from "../bins/follow";
 import { clock } from "../command/context";
 import { sampleWrite } from "../curve/follow";
 import { isSampled } from "../curve/sample";
-import { noteNewItem, noteReplacement } from "../eviction/queues";
+import { noteNewItem, noteRewritten } from "../eviction/queues";
 import { insert, Root } from "../index/table";
 import { NOTE_NEW } from "../layout/note";
 import { allocateItemWithReserve, free } from "../memory/heap";
@@ -35,7 +35,7 @@ export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry
     store<u32>(lastSlot(), <u32>fresh);
     disposeItem(root, old);
     if (expiry != NO_EXPIRY) initExpiry(root, fresh, expiry);
-    noteReplacement(fresh, flags);
+    noteRewritten(fresh, flags);
   } else {
     if (state().hasHiddenLease) removeHiddenLease(root, keyOf(fresh), keyLength(fresh), hash);
     const at = insert(root, fresh, hash);

@@ -16,7 +16,7 @@ export function stringLength(item: usize): u32 {
  */
 @inline
 export function stringData(item: usize): usize {
-  return isCompressed(item) ? plainData(item) : storedData(item);
+  return isCompressed(item) ? plainData(storedData(item), item) : storedData(item);
 }
 
 /** Whether the string in plain form is a blob. */
@@ -30,5 +30,5 @@ export function isBlobString(item: usize): bool {
  */
 export function stringBlob(item: usize): usize {
   assert((flagsOf(item) & (SEPARATE | COMPRESSED)) != 0);
-  return isCompressed(item) ? plainCopy(item) : blobOfItem(item);
+  return isCompressed(item) ? plainCopy(storedData(item), item) : blobOfItem(item);
 }

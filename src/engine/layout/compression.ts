@@ -1,5 +1,5 @@
 /**
- * Layout of a compressed string (compression/), which stands where the item's bytes would:
+ * Layout of a compressed value (compression/), which stands where the bytes of a string or a hash's value would:
  *
  *   u32 length of the string | u32 bytes of LZF | u64 id, and in its low bits the slot of its last plain copy | LZF
  *

@@ -21,12 +21,14 @@
  *            JSON_WORK  the buffers of a JSON command, while they are small (type/json/work.ts)
  *            SIZES      upper bounds on the large values, by the hashes of their keys (memory/largest.ts)
  *            SAMPLE     the keys for the curve of misses (curve/sample.ts)
+ *            READS      the lookups that the other nodes have yet to hear of (eviction/shared-reads.ts)
  *            REQUESTS   ring acceptor -> shard
  *            REPLIES    ring shard -> acceptor
  *            COMMITS    ring consensus -> shard
  *            DIRECT_IN  batches that the acceptor executes itself while it locks the shard
  *            DIRECT_OUT their replies
- *            EXPANDED   one compressed string in plain form, where it has no copy in the heap (compression/copies.ts)
+ *            EXPANDED   one compressed value in plain form, where it has no copy in the heap (compression/copies.ts)
+ *            RDB_PLAIN  the same for the snapshot thread, which has no lock (snapshot/rdb/dict-writer.ts)
  *            PAGES      one 16-byte entry for every 4 KiB page of the memory
  *            TOUCHED    one bit for every page: whether it is resident
  *            HEAP       everything else, to the end of the memory
@@ -130,7 +132,10 @@ export const SIZES_SIZE: u32 = 16 * KIB;
 export const SAMPLE: u32 = SIZES + SIZES_SIZE;
 export const SAMPLE_SIZE: u32 = 1172 * KIB;
 
-export const REQUESTS: u32 = SAMPLE + SAMPLE_SIZE;
+export const READS: u32 = SAMPLE + SAMPLE_SIZE;
+export const READS_SIZE: u32 = 96 * KIB;
+
+export const REQUESTS: u32 = READS + READS_SIZE;
 export const REQUESTS_SIZE: u32 = 2 * MIB;
 
 export const REPLIES: u32 = REQUESTS + REQUESTS_SIZE;
@@ -146,9 +151,10 @@ export const DIRECT_SIZE: u32 = MIB;
 export const DIRECT_OUT: u32 = DIRECT_IN + DIRECT_SIZE;
 export const DIRECT_OUT_SIZE: u32 = MIB;
 
-/** Holds COMPRESS_MAX bytes. */
+/** Each holds COMPRESS_MAX bytes. */
 export const EXPANDED: u32 = DIRECT_OUT + DIRECT_OUT_SIZE;
 export const EXPANDED_SIZE: u32 = MIB;
+export const RDB_PLAIN: u32 = EXPANDED + EXPANDED_SIZE;
 
 /** A page of the heap, in bytes. */
 export const PAGE: u32 = 4096;
@@ -156,7 +162,7 @@ export const PAGE_SHIFT: u32 = 12;
 export const PAGE_ENTRY: u32 = 16;
 
 /** The page table. */
-export const PAGES: u32 = EXPANDED + EXPANDED_SIZE;
+export const PAGES: u32 = RDB_PLAIN + EXPANDED_SIZE;
 export const PAGES_SIZE: u32 = 16 * MIB;
 
 /** The bitmap of resident pages, and their count in a page of its own. */

@@ -20,11 +20,11 @@ export const POLICY_BY_MODIFICATION: u32 = 8;
  * POLICY_VOLATILE_TTL if there are several pools, because that takes its victims from the timer wheel of all databases.
  */
 export const POLICY_BY_EXPIRY: u32 = 16;
-/** The user has named an LFU policy. That changes only what OBJECT answers. */
+/** An LFU policy, under which a new key has no minimum stay (eviction/bands.ts). OBJECT answers accordingly. */
 export const POLICY_BY_FREQUENCY: u32 = 32;
 /** Added to a FIFO policy: a key must earn its place in proportion to its size (eviction/bands.ts). */
 export const POLICY_BY_SIZE: u32 = 64;
-/** Strings may be compressed before keys are evicted (compression/). */
+/** Long values may be compressed before keys are evicted (compression/). */
 export const POLICY_COMPRESSES: u32 = 128;
-/** For tests: every string is compressed at once, also if that gains nothing, and under any policy. */
+/** For tests: every value is compressed at once, also if that gains nothing, and under any policy. */
 export const POLICY_COMPRESSES_ALL: u32 = 256;

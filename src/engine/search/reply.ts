@@ -1,7 +1,7 @@
 /** Writes a search's reply in steps, with its worst document first. search/wire.ts reads it. */
 import { EMPTY_SPAN, Span, spanData, spanLength } from "../base/span";
 import { cursorEntry, seek } from "../dict/cursor";
-import { entryName, entryValue } from "../dict/entry";
+import { entryName } from "../dict/entry";
 import { findLiveEntry, isLiveEntry } from "../dict/expiry";
 import { Dict } from "../dict/header";
 import { FOUND_NUMBERS_SIZE, PLAN_COUNTS_WORDS, PLAN_ESTIMATES_RECALL, PLAN_RETURNS_ALL } from "../layout/search";
@@ -10,7 +10,7 @@ import { replyOutput } from "../type/json/commands/replies";
 import { renderCompact } from "../type/json/document/render";
 import { matchAt, matchCount } from "../type/json/path/select";
 import { hasFailed } from "../type/json/work";
-import { replySpan } from "../value/read";
+import { replyEntryValue, replySpan } from "../value/read";
 import { failed, failReply, hasSlack } from "../wire/reply";
 import { array, bulk, integer, nil } from "../wire/resp";
 import { beginReading, endReading, selectIn } from "./content";
@@ -76,16 +76,17 @@ function replyElement(search: Search, found: Found, element: u32): void {
     replyPath(changetype<TreeValue>(found.pinned), textIn(search.plan.returned, element));
   } else if (hasPlanFlag(search, PLAN_RETURNS_ALL)) {
     const entry = cursorEntry(seek(dict, element));
-    replyOrNil(isLiveEntry(entry, found.time), entryName(entry));
-    replyOrNil(isLiveEntry(entry, found.time), entryValue(entry));
+    const isLive = isLiveEntry(entry, found.time);
+    if (isLive) addEffort(replySpan(entryName(entry)));
+    else nil();
+    replyValueOrNil(isLive ? entry : 0);
   } else {
-    const entry = findLiveEntry(dict, textIn(search.plan.returned, element), found.time);
-    replyOrNil(entry != 0, entry == 0 ? EMPTY_SPAN : entryValue(entry));
+    replyValueOrNil(findLiveEntry(dict, textIn(search.plan.returned, element), found.time));
   }
 }
 
-function replyOrNil(exists: bool, bytes: Span): void {
-  if (exists) addEffort(replySpan(bytes));
+function replyValueOrNil(entry: usize): void {
+  if (entry != 0) addEffort(replyEntryValue(entry));
   else nil();
 }
 

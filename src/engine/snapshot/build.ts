@@ -1,5 +1,6 @@
 /** Builds a draft of any type from the elements (layout/snapshot.ts) of a file or a DUMP payload. */
 import { isBlobSpan, Span, spanData, spanLength } from "../base/span";
+import { compressDraft } from "../compression/schedule";
 import { putInDict } from "../dict/dict";
 import { ADDED, asTrie, Dict, EXISTED, isTrie, NOT_ALLOCATED } from "../dict/header";
 import { newDraft } from "../dict/version";
@@ -97,6 +98,7 @@ export function addToDraft(
   const hasTrie = isDictType(type) && isTrie(dict);
   // Growing leaves keep changing their size class. A known parent lets compaction recover the blocks they leave.
   if (hasTrie) nodeAt(asTrie(dict).root).parent = draft;
+  if (hasTrie) compressDraft(asTrie(dict), spanLength(name) + spanLength(value));
   const allocates = !isDictType(type) || hasTrie || copied > SLAB_BLOCK_MAX;
   if (allocates && !findSpace(max(SLAB_SIZE, copied + 2 * PAGE))) return NOT_ALLOCATED;
   if (isDictType(type)) return putInDict(dict, name, value, expiry);

@@ -7,7 +7,7 @@
  */
 import { spanLength } from "../base/span";
 import { advance, cursorEntry, END, seek } from "../dict/cursor";
-import { entryExpiry, entryName, entryValue } from "../dict/entry";
+import { entryExpiry, entryName, valueLength } from "../dict/entry";
 import { Dict } from "../dict/header";
 import { TYPE_STREAM, TYPE_ZSET, typeOf } from "../keyspace/item";
 import { stringLength } from "../keyspace/string-bytes";
@@ -34,7 +34,7 @@ function sizeOfDict(dict: Dict, time: i64, limit: u32): u32 {
   let size: u32 = 0;
   for (let rank: u32 = 0, at = seek(dict, 0); at != END && size <= limit; at = advance(dict, at, ++rank)) {
     const entry = cursorEntry(at);
-    if (entryExpiry(entry) > time) size += ELEMENT_BYTES + spanLength(entryName(entry)) + spanLength(entryValue(entry));
+    if (entryExpiry(entry) > time) size += ELEMENT_BYTES + spanLength(entryName(entry)) + valueLength(entry);
   }
   return size;
 }

@@ -12,7 +12,7 @@ import { findLiveEntry, hasLiveEntry, isLiveEntry } from "../dict/expiry";
 import { ADDED, asTrie, Dict, isTrie, OVER_CAPACITY, PACKED_MAX, REMOVED, timerSize, Trie } from "../dict/header";
 import { packedStart } from "../dict/packed";
 import { cloneDict, formatDraft, releaseDict } from "../dict/version";
-import { reweigh } from "../eviction/queues";
+import { noteEdited, reweigh } from "../eviction/queues";
 import { hasFieldTimer, stopFieldTimer } from "../expiry/field-timer";
 import { purgeOnAccess } from "../expiry/fields";
 import { inlineLength, itemBytes, typeOf } from "../keyspace/item";
@@ -138,6 +138,7 @@ function endInPlace(): void {
   isInPlace = false;
   dictChanged(openItem);
   reweigh(openItem, bytesBefore, outsideBytes(openItem));
+  noteEdited(openItem);
 }
 
 /** Call before replacing or removing an element. Returns whether it has expired, and counts it if so. */
@@ -192,6 +193,7 @@ export function closeWrite(): u32 {
   } else if (!isEmptied && isItemUnaffected()) {
     isInPlace = false;
     nodeAt(asTrie(edited).root).parent = changetype<usize>(edited);
+    noteEdited(item);
   } else {
     endInPlace();
     if (isEmptied) removeItem(root, openSlot, openHash, item);

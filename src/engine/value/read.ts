@@ -6,16 +6,20 @@ import { Span, spanData, spanLength } from "../base/span";
 import { argSpan, frame, nextArg, now } from "../command/context";
 import { wrongType } from "../command/errors";
 import { readKey } from "../command/key";
+import { plainCopy } from "../compression/copies";
+import { plainLength } from "../compression/value";
 import { advance, cursorEntry, END, seek } from "../dict/cursor";
+import { compressedValue, entryValue } from "../dict/entry";
 import { findLiveEntry, isLiveEntry } from "../dict/expiry";
-import { Dict } from "../dict/header";
+import { Dict, expandedBytes } from "../dict/header";
 import { LOOKUPS_MAX, prefetchNames } from "../dict/prefetch";
 import { formatDraft } from "../dict/version";
 import { purgeOnAccess } from "../expiry/fields";
 import { BLOB_HEADER } from "../keyspace/blob";
 import { typeOf } from "../keyspace/item";
 import { SCRATCH_EMPTY } from "../layout/memory";
-import { COPY_MAX, hasSlack } from "../wire/reply";
+import { REFERENCE_COPY } from "../layout/reply";
+import { COPY_MAX, failReply, hasSlack } from "../wire/reply";
 import { array, bulk, bulkOfBlob } from "../wire/resp";
 import { PinJob, startPinJob } from "./pin-job";
 import { dictOf } from "./value";
@@ -35,13 +39,27 @@ export function readDict(type: u32): Dict | null {
   return null;
 }
 
-/** Replies with an entry's name or value. Returns its cost. */
+/** Replies with stored bytes, such as an entry's name. Returns its cost. */
 @inline
 export function replySpan(bytes: Span): u32 {
   const length = spanLength(bytes);
   if (length > COPY_MAX) bulkOfBlob(spanData(bytes) - BLOB_HEADER, length);
   else bulk(spanData(bytes), length);
   return min(length, COPY_MAX);
+}
+
+/** Replies with an entry's value. Returns its cost. */
+@inline
+export function replyEntryValue(entry: usize): u32 {
+  const value = compressedValue(entry);
+  return value == 0 || plainLength(value) <= COPY_MAX ? replySpan(entryValue(entry)) : referToCopy(value);
+}
+
+function referToCopy(value: usize): u32 {
+  const blob = plainCopy(value);
+  if (blob == 0) failReply();
+  else bulkOfBlob(blob, plainLength(value), REFERENCE_COPY);
+  return plainLength(value);
 }
 
 /** Writes the header of a reply with that many elements. */
@@ -63,7 +81,7 @@ class ReplyJob extends PinJob {
 
 /** Replies with every live element. For a hash, `expired` comes from `withExpiredCount`. */
 export function replyAll(dict: Dict, header: Header, reply: Reply, expired: u32 = 0): void {
-  if (<u64>dict.count * ELEMENT_COST + dict.bytes > <u64>REPLY_BUDGET) {
+  if (<u64>dict.count * ELEMENT_COST + expandedBytes(dict) > <u64>REPLY_BUDGET) {
     startReply(dict, header, reply, dict.count, expired, 0);
     return;
   }

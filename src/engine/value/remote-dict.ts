@@ -2,12 +2,15 @@
 import { copyBytes, equalBytes } from "../base/bytes";
 import { firstOf, Pair, pair, secondOf } from "../base/pair";
 import { Span, spanData, spanLength } from "../base/span";
+import { countCompressedField } from "../compression/value";
 import { branchSlot, childAt, isBranch } from "../dict/branch";
 import { advance, cursorEntry, END, seek } from "../dict/cursor";
-import { entryHasTexts, entryName, entrySize, textField, TEXTS_PER_ENTRY } from "../dict/entry";
+import {
+  compressedValue, dropTextIn, entryHasTexts, entryName, entrySize, setValueText, textField, TEXTS_PER_ENTRY, valueFlags,
+  valueText,
+} from "../dict/entry";
 import { Dict, hashOfName, Trie } from "../dict/header";
 import { leafCount, leafEntry, leafHash, lowerBound } from "../dict/leaf";
-import { dropText } from "../dict/text";
 import { freeDict, pinDict } from "../dict/version";
 import { BLOB_HEADER } from "../keyspace/blob";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
@@ -75,6 +78,8 @@ export class DictReader extends TextCopy {
   end: usize;
   /** The entry's texts before this one refer to this memory, the others to the dict's. */
   text: u32;
+  /** The flags of its value, which the entry lacks while the copy of that is incomplete. */
+  flags: u32;
 }
 
 /** Null if out of memory. */
@@ -103,11 +108,22 @@ export function fetchEntry(reader: DictReader): u32 {
     copyFrom(reader.entry, reader.shard, SCRATCH_LIST, bytes);
   }
   if (!entryHasTexts(reader.entry)) return FETCH_DONE;
+  const entry = reader.entry;
+  if (reader.text == 0 && valueFlags(entry) != 0) {
+    reader.flags = valueFlags(entry);
+    setValueText(entry, valueText(entry), 0);
+  }
   for (; reader.copyLeft == 0 && reader.text < TEXTS_PER_ENTRY; reader.text++) {
-    const field = textField(reader.entry, reader.text);
+    const field = textField(entry, reader.text);
     if (field != 0 && !localizeText(reader, field)) return FETCH_FAILED;
   }
-  return stepTextCopy(reader);
+  const result = stepTextCopy(reader);
+  if (result == FETCH_DONE && reader.flags != 0) {
+    setValueText(entry, valueText(entry), reader.flags);
+    reader.flags = 0;
+    if (compressedValue(entry) != 0) countCompressedField(compressedValue(entry), 1);
+  }
+  return result;
 }
 
 /** Moves past the fetched entry. */
@@ -132,6 +148,6 @@ function listEntries(address: usize, from: usize, _: usize): i64 {
 function dropFetchedTexts(reader: DictReader): void {
   while (reader.text != 0) {
     const field = textField(reader.entry, --reader.text);
-    if (field != 0) dropText(load<u32>(field), 0);
+    if (field != 0) dropTextIn(field, 0);
   }
 }

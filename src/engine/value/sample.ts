@@ -6,9 +6,9 @@ import { isInteger, lastInteger } from "../command/arguments";
 import { argc, firstArg, frameVersion, nextArg, now, protocol } from "../command/context";
 import { error, outOfMemory, syntaxError } from "../command/errors";
 import { advance, cursorEntry, seek } from "../dict/cursor";
-import { entryName, entryValue } from "../dict/entry";
+import { entryName } from "../dict/entry";
 import { isLiveEntry } from "../dict/expiry";
-import { Dict, isTrie } from "../dict/header";
+import { Dict, expandedBytes, isTrie } from "../dict/header";
 import { entryOfRank, indexAsStored, indexByHash } from "../dict/order";
 import { freeDict, pinDict } from "../dict/version";
 import { NOT_AN_INTEGER, NOT_NEGATABLE, OUT_OF_RANGE, SAMPLE_TOO_LARGE } from "../generated/texts";
@@ -22,7 +22,7 @@ import { allocateWork, free } from "../memory/heap";
 import { COPY_MAX } from "../wire/reply";
 import { array, nil } from "../wire/resp";
 import { ENTRIES_PER_STEP, withExpiredCount } from "./expired-count";
-import { readDict, REPLY_BUDGET, replySpan } from "./read";
+import { readDict, REPLY_BUDGET, replyEntryValue, replySpan } from "./read";
 
 /** Cost of choosing an element and finding it by rank, in the unit of REPLY_BUDGET. */
 export const PICK_COST: i32 = 384;
@@ -122,7 +122,8 @@ function replySample(dict: Dict, expired: u32): void {
   const picks = <u64>(wanted < 0 ? -wanted : min<i64>(wanted, live));
   const withValues = argc == 3;
   // Without values, a hash's size says little about its names.
-  const bytesEach = min(dict.bytes / dict.count, dict.type == TYPE_HASH && !withValues ? COPY_MAX : u32.MAX_VALUE);
+  const meanBytes = <u32>(expandedBytes(dict) / dict.count);
+  const bytesEach = min(meanBytes, dict.type == TYPE_HASH && !withValues ? COPY_MAX : u32.MAX_VALUE);
   if (!checkSampleSize(picks, dict.count, bytesEach)) return;
   // Replicas free expired elements at different times.
   const isSparse = frameVersion() == 0 ? live < dict.count / SPARSE : expired != 0;
@@ -179,7 +180,7 @@ function stepSample(job: SampleJob): bool {
     job.done++;
     if (isNested) array(2);
     budget -= replySpan(entryName(entry));
-    if (job.withValues) budget -= replySpan(entryValue(entry));
+    if (job.withValues) budget -= replyEntryValue(entry);
   }
   return job.done == job.picks;
 }

@@ -7,13 +7,13 @@ import { EMPTY_SPAN, spanLength } from "../base/span";
 import { argSpan, frame, now } from "../command/context";
 import { outOfMemory } from "../command/errors";
 import { advance, cursorEntry, cursorHash, rankOfHash, seek } from "../dict/cursor";
-import { entryExpiry, entryName, entryValue } from "../dict/entry";
+import { entryExpiry, entryName } from "../dict/entry";
 import { asTrie, Dict, HASHTABLE, isTrie } from "../dict/header";
 import { freeDict, pinDict } from "../dict/version";
 import { isAtOnce, mayReply, tryAtOnce } from "../job/at-once";
 import { cancelStartedJob, startSteps, SteppedJob } from "../job/job";
 import { outStructure } from "../state";
-import { REPLY_BUDGET, replySpan } from "./read";
+import { REPLY_BUDGET, replyEntryValue, replySpan } from "./read";
 import { matchesName, readScannedKey, replyScanHeader, ScanRequest } from "./scan-request";
 import { dictOf } from "./value";
 
@@ -93,7 +93,7 @@ function visitSome(job: ScanJob, dict: Dict): bool {
     budget -= VISIT_COST + <i64>spanLength(name) * spanLength(pattern);
     if (entryExpiry(entry) <= job.time || (job.patternOffset != 0 && !matchesName(pattern, name))) continue;
     if (!job.isCounted) job.matches++;
-    else budget -= VISIT_COST + replySpan(name) + (job.withValues ? replySpan(entryValue(entry)) : 0);
+    else budget -= VISIT_COST + replySpan(name) + (job.withValues ? replyEntryValue(entry) : 0);
   }
   return job.rank == job.end;
 }

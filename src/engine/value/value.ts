@@ -13,8 +13,8 @@ import { dropBlob, shareBlob } from "../keyspace/blob";
 import { databaseRoot, USE_LIVE } from "../keyspace/databases";
 import { hasTagSet, tagSetOf } from "../keyspace/extension";
 import {
-  blobOfItem, expiryOf, FIELD_TIMER, flagsOf, HAS_EXTENSION, inlineLength, SEPARATE, setInlineLength, TYPE_LIST,
-  TYPE_MODULE, TYPE_STREAM, TYPE_STRING, TYPE_ZSET, typeOf, valueField, VOLATILE,
+  blobOfItem, expiryOf, FIELD_TIMER, flagsOf, HAS_EXTENSION, inlineLength, SEPARATE, setInlineLength, storedData,
+  TYPE_HASH, TYPE_LIST, TYPE_MODULE, TYPE_STREAM, TYPE_STRING, TYPE_ZSET, typeOf, valueField, VOLATILE,
 } from "../keyspace/item";
 import { sizeOf } from "../memory/heap";
 import { noteValueSize } from "../memory/largest";
@@ -33,6 +33,12 @@ export function isDict(item: usize): bool {
 @inline
 export function dictOf(item: usize): Dict {
   return changetype<Dict>(valueField(item));
+}
+
+/** Only such a hash can have long values. */
+@inline
+export function isHashTrie(item: usize): bool {
+  return typeOf(item) == TYPE_HASH && isTrie(dictOf(item));
 }
 
 /** Whether it is a list, a sorted set, a stream or a module value. */
@@ -70,9 +76,10 @@ export function weightOfItem(item: usize): u32 {
   return sizeOf(item) + outsideBytes(item) + (hasTagSet(item) ? sizeOf(tagSetOf(item)) : 0);
 }
 
-/** At least an item's weight, and at least the length of its string. Admission to the log estimates with it. */
+/** At least an item's weight, and at least the length of its content. Admission to the log estimates with it. */
 export function expandedWeight(item: usize): u32 {
-  return weightOfItem(item) + (isCompressed(item) ? <u32>max<i64>(0, bytesSavedBy(item)) : 0);
+  const saved = isCompressed(item) ? bytesSavedBy(storedData(item)) : isHashTrie(item) ? asTrie(dictOf(item)).saved : 0;
+  return <u32>min<i64>(<i64>weightOfItem(item) + max(saved, 0), u32.MAX_VALUE);
 }
 
 /** Gives the new item `to` the value of `from`, in constant time. Both have the same type and form. */
@@ -101,7 +108,7 @@ export function giveTrees(item: usize, value: TreeValue): void {
 /** Releases the value of an item that is about to be freed, in constant time. */
 @inline
 export function dropValue(item: usize): void {
-  if (isCompressed(item)) forgetCopy(item);
+  if (isCompressed(item)) forgetCopy(storedData(item));
   if ((flagsOf(item) & SEPARATE) != 0) dropBlob(blobOfItem(item));
   else if (typeOf(item) != TYPE_STRING) dropElements(item);
 }

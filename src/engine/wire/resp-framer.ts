@@ -42,9 +42,9 @@ let cursor: usize = 0;
 
 /**
  * Frames connection `id`'s input, from `start` to `end` in the read buffer. Returns FRAMED_... Unless that is
- * FRAMED_ALL, `stoppedAt` is where to resume.
+ * FRAMED_ALL, `stoppedAt` is where to resume. No further request begins once so many `replies` are due.
  */
-export function frameResp(connection: usize, id: u32, start: usize, end: usize): u32 {
+export function frameResp(connection: usize, id: u32, start: usize, end: usize, replies: u32): u32 {
   const f = beginFraming(connection, id);
   cursor = takeCarry(connection, start);
   if (load<u32>(connection, CONN_ARGS_LEFT) != 0) {
@@ -56,6 +56,7 @@ export function frameResp(connection: usize, id: u32, start: usize, end: usize):
       // Checked even after the last request, because the next connection needs space for a frame.
       if (f.full != 0) return stop(FRAMED_FULL);
       if (cursor == end) return stop(FRAMED_ALL);
+      if (f.index >= replies) return stop(FRAMED_FULL);
       if (load<u8>(cursor) == 0x2a) {
         const outcome = readCount(connection, end);
         if (outcome == BROKEN) return stop(FRAMED_BROKEN);

@@ -114,13 +114,13 @@ export function bulkEnd(): void {
 }
 
 /** The first bytes of a blob, by reference when they are many. */
-export function bulkOfBlob(blob: usize, length: u32): void {
+export function bulkOfBlob(blob: usize, length: u32, kind: u32 = 0): void {
   if (length <= COPY_MAX) {
     bulk(blobData(blob), length);
     return;
   }
   bulkHeader(length);
-  refer(blobData(blob), length, blob);
+  refer(blobData(blob), length, blob, kind);
   bulkEnd();
 }
 

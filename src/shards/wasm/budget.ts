@@ -15,10 +15,17 @@ export interface BudgetExports {
   /** Without ownership: 1 if deleted data has yet to be freed; the bytes in use without that and a snapshot's. */
   hasGarbage(): number;
   liveBytes(): number;
-  /** Without ownership: the compressed strings, how much shorter they are, and the memory of their plain copies. */
+  /** Without ownership: see engine/eviction/shared-reads.ts. */
+  setReplica(sharesReads: boolean, isFollower: boolean): void;
+  listedReads(): number;
+  areReadsUrgent(): number;
+  /** Without ownership: the compressed values, how much shorter they are, and the memory of their plain copies. */
   compressedValues(): number;
   savedBytes(): number;
   plainCopyBytes(): number;
+  /** Without ownership: see engine/compression/serving.ts. */
+  isCompressing(): number;
+  setBehind(isBehind: boolean): void;
 }
 
 interface BudgetImports {

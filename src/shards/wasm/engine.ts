@@ -257,9 +257,9 @@ export interface EngineExports
 
   // Acceptor: framing. The getters describe the last call of a framer.
   /** Frames and stages a range of the read buffer. `connection` is `recordOf(id)`. Returns FRAMED_... */
-  frameResp(connection: number, id: number, start: number, end: number): number;
+  frameResp(connection: number, id: number, start: number, end: number, replies: number): number;
   /** Like `frameResp`, for memcached's protocols. */
-  frameMemcached(connection: number, id: number, start: number, end: number): number;
+  frameMemcached(connection: number, id: number, start: number, end: number, replies: number): number;
   /** Makes space for the next bytes of a long argument (engine/wire/request.ts). Returns its address, or 0. */
   claimExternal(connection: number, arrived: number): number;
   /** Address at which to resume, unless the result was FRAMED_ALL. */

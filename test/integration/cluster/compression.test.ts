@@ -13,6 +13,7 @@ const SIZES = [2000, 9000, 30_000, 150_000];
 /** Two and a half times the limit. */
 const KEYS = Math.floor((2.5 * LIMIT * SIZES.length) / SIZES.reduce((sum, size) => sum + size));
 const valueAt = (key: number) => textOf(key, SIZES[key % SIZES.length] as number);
+const isHash = (key: number) => key % 3 === 1;
 
 const { start, newDirectory } = useSavingServers();
 
@@ -21,12 +22,16 @@ async function info(client: RawClient, field: string): Promise<number> {
 }
 
 async function fill(client: RawClient, from = 0, end = KEYS): Promise<void> {
-  for (let key = from; key < end; key++) expect(await client.call('SET', key, valueAt(key))).toBe('OK');
+  for (let key = from; key < end; key++) {
+    if (isHash(key)) expect(await client.call('HSET', key, 'version', 1, 'data', valueAt(key))).toBe(2);
+    else expect(await client.call('SET', key, valueAt(key))).toBe('OK');
+  }
 }
 
 async function expectAll(client: RawClient): Promise<void> {
   const wrong: number[] = [];
-  for (let key = 0; key < KEYS; key++) if ((await client.call('GET', key)) !== valueAt(key)) wrong.push(key);
+  const read = (key: number) => (isHash(key) ? client.call('HGET', key, 'data') : client.call('GET', key));
+  for (let key = 0; key < KEYS; key++) if ((await read(key)) !== valueAt(key)) wrong.push(key);
   expect(wrong).toEqual([]);
 }
 
@@ -79,6 +84,19 @@ it('after a restart from a snapshot, also one that has forgotten the policy, and
   const other = await start({ ...options, appendonly: true, dir: newDirectory() });
   expect(await runTool('restore', backup, other.url)).toMatch(/^0 /);
   await expectWithinLimit(other.client);
+});
+
+it.each([false, true])('one hash of twice the limit is loaded again (log: %s)', async (appendonly) => {
+  const options = { maxmemory: LIMIT, maxmemoryPolicy: 'allkeys-lru', appendonly, dir: newDirectory() } as const;
+  const fields = Math.floor(0.8 * KEYS);
+  const first = await start(options);
+  for (let field = 0; field < fields; field++) await first.client.call('HSET', 'all', field, valueAt(field));
+  await first.client.call(appendonly ? 'BGREWRITEAOF' : 'SAVE');
+  await expect.poll(() => first.client.call('INFO', 'persistence')).toMatch(/aof_rewrite_in_progress:0/);
+  await first.server.close();
+  const { client } = await start(options);
+  for (let field = 0; field < fields; field++)
+    expect((await client.call('HGET', 'all', field)) === valueAt(field), `${field}`).toBe(true);
 });
 
 it('with a log, strings that were edited are compressed again without another write', async () => {

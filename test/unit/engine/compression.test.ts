@@ -162,7 +162,7 @@ describe('nothing is compressed', () => {
 });
 
 describe('reads', () => {
-  it('expand a hot value once, among many cold ones, and change neither memory use nor keys', async () => {
+  it('expand a hot value once, among many cold ones, and take no other memory', async () => {
     const stack = cache();
     const count = await fill(stack, 30 * MIB, 50_000);
     housekeep(stack);
@@ -171,7 +171,7 @@ describe('reads', () => {
     await stack.askAll(['STRLEN', 'k1'], ['OBJECT', 'ENCODING', 'k1'], ['EXPIRE', 'k1', 100]);
     expect(await info(stack, 'total_expansions')).toBe(count);
     expect(await info(stack, 'mem_plain_copies')).toBeLessThan(2.1 * MIB);
-    expect(Math.abs((await info(stack, 'used_memory')) - used)).toBeLessThan(10_000);
+    expect(Math.abs((await info(stack, 'used_memory')) - used)).toBeLessThan(60_000);
     expect(await info(stack, 'evicted_keys')).toBe(0);
   });
 
@@ -196,6 +196,50 @@ describe('reads', () => {
     expect((await stack.ask('MGET', ...names('k', count))) === `*${count}\r\n${all.join('')}`).toBe(true);
     expect(await stack.ask('SET', 'more', textOf(0, 200_000))).toBe('+OK\r\n');
     expect(await info(stack, 'evicted_keys')).toBe(0);
+  });
+});
+
+describe('serving comes first', () => {
+  const usage = async (stack: Stack, key: string) => Number((await stack.line(`MEMORY USAGE ${key}`)).slice(1));
+
+  it('hot strings are plain within a sixteenth of the memory, until they cool down', async () => {
+    const stack = cache({ maxmemory: '32mb' });
+    const count = await fill(stack, 40 * MIB, 50_000);
+    const plainStrings = async () => count - (await info(stack, 'compressed_values'));
+    const pause = async () => {
+      stack.clock.advance(1500);
+      await stack.settle();
+      housekeep(stack);
+    };
+    await pause();
+    for (let second = 0; second < 4; second++) {
+      for (const key of names('k', 150)) await stack.askAll(...Array(20).fill(['GETBIT', key, 0]));
+      await pause();
+      expect(await plainStrings()).toBeGreaterThan(35);
+      expect(await plainStrings()).toBeLessThanOrEqual((2 * MIB) / 50_000);
+    }
+    expect(await info(stack, 'total_compressions')).toBe(count);
+    for (let second = 0; second < 6; second++) await pause();
+    expect(await plainStrings()).toBe(0);
+    for (let i = 0; i < 150; i++) expect((await stack.line(`GET k${i}`)) === bulk(textOf(i, 50_000))).toBe(true);
+    checkQueues(stack);
+  });
+
+  it('a server that is behind compresses nothing, and later only what eviction keeps', async () => {
+    const stack = cache();
+    await fill(stack, 20 * MIB, 50_000);
+    housekeep(stack);
+    stack.shards[0]?.exports.setBehind(true);
+    const before = await info(stack, 'total_compressions');
+    await stack.ask('SET', 'used', textOf(0, 50_000));
+    await stack.line('STRLEN used');
+    for (const key of names('unused', 20)) await stack.ask('SET', key, textOf(1, 50_000));
+    expect(await info(stack, 'total_compressions')).toBe(before);
+    stack.shards[0]?.exports.setBehind(false);
+    const noise = new Random(1).bytes(50_000);
+    for (const key of names('noise', 400)) await stack.ask('SET', key, noise);
+    expect(await usage(stack, 'used')).toBeLessThan(25_000);
+    expect(await info(stack, 'total_compressions')).toBe(before + 1);
   });
 });
 

@@ -103,9 +103,6 @@ export class Evictor {
 
   constructor(options: EvictorOptions) {
     this.#options = options;
-    options.lane.onTurn = (hasOnlyRead) => {
-      if (!hasOnlyRead || !this.#isUnchanged()) this.check();
-    };
     const { config } = options;
     this.#patience = new Patience(options);
     this.#evicts = evictsAnywhere(config.current);
@@ -144,6 +141,10 @@ export class Evictor {
     this.#exhaustedLimits.clear();
     this.#gaps.review();
     this.check();
+  }
+
+  noteTurn(hasOnlyRead: boolean): void {
+    if (!hasOnlyRead || !this.#isUnchanged()) this.check();
   }
 
   /** Whether the data has the size of the last check, and no writer waits for the next. */

@@ -42,8 +42,9 @@ export const INTERNAL: readonly InternalSpec[] = [
   /** Whether a source of a logged transaction is larger than it was admitted for (engine/command/bound.ts). */
   { name: '_outgrew', arity: 3, keys: [1, 1] },
   { name: 'debug|object', arity: 2, keys: [1, 1] },
-  /** For HOTKEYS, the most requested keys. For BIGKEYS, one scan step that returns items above a given size. */
-  { name: '_hot', arity: 1 },
+  /** For HOTKEYS, the most requested keys. With arguments, the reads that nodes tell each other of. */
+  { name: '_hot', arity: -1 },
+  /** For BIGKEYS, one scan step that returns items above a given size. */
   { name: '_biggest', arity: 4 },
   /** CLUSTER COUNTKEYSINSLOT, and a step of GETKEYSINSLOT. */
   { name: '_slot', arity: 4 },

@@ -1,9 +1,11 @@
 /** Encodes the elements of a hash or set (value-writer.ts). */
-import { spanLength } from "../../base/span";
+import { Span, span, spanLength } from "../../base/span";
+import { expandUncounted } from "../../compression/value";
 import { advance, cursorEntry, seek } from "../../dict/cursor";
-import { entryExpires, entryExpiry, entryName, entryValue, NEVER } from "../../dict/entry";
+import { compressedValue, entryExpires, entryExpiry, entryName, entryValue, NEVER, valueLength } from "../../dict/entry";
 import { Dict } from "../../dict/header";
 import { TYPE_HASH } from "../../keyspace/item";
+import { RDB_PLAIN, RDB_WRITER } from "../../layout/memory";
 import { RDB_HASH_EXPIRING } from "../../layout/rdb";
 import { beginElementHash } from "./digest";
 import { writeLongLength } from "./write";
@@ -47,7 +49,7 @@ export function writeDictElements(writer: ValueWriter, to: usize): usize {
     const entry = cursorEntry(cursor);
     if (entryExpiry(entry) > writer.time) {
       if (!writer.isInValue && writer.offset == 0) to = beginElement(writer, to, entry);
-      to = writePiece(writer, to, writer.isInValue ? entryValue(entry) : entryName(entry));
+      to = writePiece(writer, to, writer.isInValue ? valueFor(writer, entry) : entryName(entry));
       if (writer.offset != 0) continue;
       writer.isInValue = !writer.isInValue && dict.type == TYPE_HASH;
       if (writer.isInValue) continue;
@@ -59,8 +61,16 @@ export function writeDictElements(writer: ValueWriter, to: usize): usize {
   return to;
 }
 
+/** Plain copies need the shard's lock, so the snapshot thread expands a value into an area of its own. */
+function valueFor(writer: ValueWriter, entry: usize): Span {
+  const value = compressedValue(entry);
+  if (value == 0 || changetype<usize>(writer) != RDB_WRITER) return entryValue(entry);
+  if (writer.offset == 0) expandUncounted(value, RDB_PLAIN);
+  return span(RDB_PLAIN, valueLength(entry));
+}
+
 function beginElement(writer: ValueWriter, to: usize, entry: usize): usize {
   const hashedTime = writer.ignoresTimes && entryExpires(entry) ? 1 : entryExpiry(entry);
-  writer.hash = beginElementHash(spanLength(entryName(entry)), spanLength(entryValue(entry)), hashedTime);
+  writer.hash = beginElementHash(spanLength(entryName(entry)), valueLength(entry), hashedTime);
   return writeElementExpiry(writer, to, entryExpiry(entry));
 }

@@ -1,6 +1,7 @@
 /**
  * The snapshot thread encodes the values with SNAPSHOT_NODES through an instance over the shard's memory, without
- * owning the shard. It writes only to RDB_WRITER, RDB_OUTPUT and the compressor's table, whose entries are mere hints.
+ * owning the shard. It writes only to RDB_WRITER, RDB_OUTPUT, RDB_PLAIN and the compressor's table, whose entries are
+ * mere hints.
  *
  * One call fills RDB_OUTPUT with fragments: of many small values, or of one large value. The host copies them to the
  * codec, which puts them after their keys (encode.ts).

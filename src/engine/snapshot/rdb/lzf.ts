@@ -10,7 +10,7 @@ import { firstOf, pair, Pair, secondOf } from "../../base/pair";
 import { RDB_SEEN } from "../../layout/memory";
 
 const SEEN_BITS: u32 = 13;
-const DISTANCE_MAX: u32 = 1 << 13;
+const DISTANCE_BITS: u32 = 13;
 const MATCH_MAX: u32 = 264;
 const LITERALS_MAX: u32 = 32;
 /** The most that `decompressInside` reads and writes for one token. */
@@ -66,6 +66,11 @@ function matchLength(a: usize, b: usize, most: u32): u32 {
   return most;
 }
 
+@inline
+function extendsBack(at: usize, literals: usize, before: usize, first: usize): bool {
+  return (<u32>(at == literals) | <u32>(before == first) | (<u32>load<u8>(at - 1) ^ <u32>load<u8>(before - 1))) == 0;
+}
+
 /** Returns the compressed size, or 0 if it exceeds `capacity`. Reads up to 16 bytes past the input. */
 @inline
 export function compress(from: usize, length: u32, to: usize, capacity: u32): u32 {
@@ -89,22 +94,21 @@ export function compressPart(first: usize, from: usize, length: u32, to: usize, 
     let before: usize = load<u32>(slot);
     store<u32>(slot, <u32>at);
     const distance = <u32>(at - before) - 1;
-    if (distance >= DISTANCE_MAX || before < first || load<u32>(before) != four) {
+    // One jump for all three tests, since none of them is predictable.
+    if (((distance >> DISTANCE_BITS) | <u32>(before < first) | (load<u32>(before) ^ four)) != 0) {
       at += 1 + ((at - literals) >> STRIDE_SHIFT);
       continue;
     }
-    for (; at > literals && before > first && load<u8>(at - 1) == load<u8>(before - 1); before--) at--;
+    for (; extendsBack(at, literals, before, first); before--) at--;
     const matched = matchLength(before, at, min<u32>(<u32>(end - at), MATCH_MAX));
     to = putLiterals(to, limit, literals, at);
     if (to == 0 || to + 3 > limit) return 0;
     const stored = matched - 2;
-    if (stored < 7) {
-      store<u8>(to++, (stored << 5) | (distance >> 8));
-    } else {
-      store<u8>(to++, (7 << 5) | (distance >> 8));
-      store<u8>(to++, stored - 7);
-    }
-    store<u8>(to++, distance);
+    const isLong = <u32>(stored >= 7);
+    store<u8>(to, (((stored | -isLong) & 7) << 5) | (distance >> 8));
+    store<u8>(to, stored - 7, 1);
+    store<u8>(to + isLong, distance, 1);
+    to += 2 + isLong;
     at += matched;
     literals = at;
     // Index the match's end, where a later match may start.

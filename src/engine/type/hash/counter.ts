@@ -1,10 +1,10 @@
 /** HINCRBY, HINCRBYFLOAT. Both keep the field's expiry. */
 import { parsedInteger, readSigned, writeSigned } from "../../base/decimal";
-import { span, spanData, spanLength } from "../../base/span";
+import { span, spanData } from "../../base/span";
 import { lastInteger, readInteger } from "../../command/arguments";
 import { argData, argLength, argSpan, firstArg, hash, nextArg } from "../../command/context";
 import { error } from "../../command/errors";
-import { entryExpiry, entryValue, NEVER } from "../../dict/entry";
+import { entryExpiry, entryValue, NEVER, valueLength } from "../../dict/entry";
 import { noteFieldArguments } from "../../field-notes";
 import {
   FIELD_NOT_A_FLOAT, FIELD_NOT_AN_INTEGER, INCREMENT_NOT_FINITE, INCREMENT_OVERFLOW, NOT_A_FLOAT, VALUE_NOT_FINITE,
@@ -23,7 +23,7 @@ export function hincrby(): void {
   const delta = lastInteger();
   if (!openForWrite(firstArg, hash, TYPE_HASH, 1, true)) return;
   const entry = findElement(argSpan(field));
-  if (entry != 0 && !readSigned(spanData(entryValue(entry)), spanLength(entryValue(entry)))) {
+  if (entry != 0 && !readSigned(spanData(entryValue(entry)), valueLength(entry))) {
     closeWithError(FIELD_NOT_AN_INTEGER);
     return;
   }
@@ -48,7 +48,7 @@ export function hincrbyfloat(): void {
   LongDouble.zero();
   if (!openForWrite(firstArg, hash, TYPE_HASH, 1, true)) return;
   const entry = findElement(argSpan(field));
-  if (entry != 0 && !LongDouble.read(spanData(entryValue(entry)), spanLength(entryValue(entry)))) {
+  if (entry != 0 && !LongDouble.read(spanData(entryValue(entry)), valueLength(entry))) {
     closeWithError(FIELD_NOT_A_FLOAT);
     return;
   }

@@ -1,10 +1,9 @@
 /** The writes with a FIELDS clause: the HEXPIRE family, HPERSIST, HGETEX, HSETEX, HGETDEL. */
-import { spanLength } from "../../base/span";
 import { argc, argSpan, command, firstArg, frame, hash, nextArg } from "../../command/context";
 import { outOfMemory, wrongType } from "../../command/errors";
 import { findKey } from "../../command/key";
 import { findEntry } from "../../dict/dict";
-import { entryValue } from "../../dict/entry";
+import { valueLength } from "../../dict/entry";
 import { HGETDEL, HPERSIST, HSETEX } from "../../generated/commands";
 import { startSteps, SteppedJob } from "../../job/job";
 import { TYPE_HASH, typeOf } from "../../keyspace/item";
@@ -60,7 +59,7 @@ function isShort(request: FieldsRequest, item: usize): bool {
   let bytes: u32 = 0;
   for (let i: u32 = 0, field = frame + request.offset; i < request.fields; i++, field = nextArg(field)) {
     const entry = findEntry(dictOf(item), argSpan(field));
-    if (entry != 0) bytes += min(spanLength(entryValue(entry)), COPY_MAX);
+    if (entry != 0) bytes += min(valueLength(entry), COPY_MAX);
   }
   return bytes <= 2 * COPY_MAX;
 }

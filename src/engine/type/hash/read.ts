@@ -1,19 +1,18 @@
 /** HGET, HMGET, HEXISTS, HSTRLEN, HLEN, HGETALL, HKEYS, HVALS, and the HTTL family. */
-import { spanLength } from "../../base/span";
 import { ahead, argc, argSpan, command, firstArg, nextArg, now } from "../../command/context";
-import { entryExpires, entryExpiry, entryName, entryValue } from "../../dict/entry";
+import { entryExpires, entryExpiry, entryName, valueLength } from "../../dict/entry";
 import { findLiveEntry } from "../../dict/expiry";
 import { Dict } from "../../dict/header";
 import { HEXPIRETIME, HKEYS, HLEN, HPTTL, HTTL, HVALS } from "../../generated/commands";
 import { TYPE_HASH } from "../../keyspace/item";
 import { withExpiredCount } from "../../value/expired-count";
-import { readDict, replyAll, replyNamed, replySpan } from "../../value/read";
+import { readDict, replyAll, replyEntryValue, replyNamed, replySpan } from "../../value/read";
 import { array, integer, map, nil } from "../../wire/resp";
 import { parsePlainFields } from "./parse";
 import { FIELD_MISSING, FIELD_PERSISTENT } from "./request";
 
 export function replyValue(entry: usize): u32 {
-  if (entry != 0) return replySpan(entryValue(entry));
+  if (entry != 0) return replyEntryValue(entry);
   nil();
   return 0;
 }
@@ -42,7 +41,7 @@ export function hstrlen(): void {
   const dict = readDict(TYPE_HASH);
   if (dict == null) return;
   const entry = namedEntry(dict);
-  integer(entry == 0 ? 0 : spanLength(entryValue(entry)));
+  integer(entry == 0 ? 0 : valueLength(entry));
 }
 
 /** HLEN, HGETALL, HKEYS, HVALS. */

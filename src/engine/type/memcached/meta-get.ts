@@ -1,13 +1,13 @@
 /** mg: reads or creates an item, and grants one client the right to recache it. */
 import { writeUnsigned } from "../../base/decimal";
-import { clock, command, now } from "../../command/context";
+import { clock, command, hash, now } from "../../command/context";
 import { MC_META_CHANGE } from "../../generated/commands";
 import { casOf } from "../../keyspace/cas";
 import {
   BINARY_KEY, clientFlagsOf, FETCHED, hasExtension, hasTagSet, marksOf, setMarks, STALE, TOKEN_SENT,
 } from "../../keyspace/extension";
 import { accessClock, clockDistance } from "../../keyspace/item";
-import { touch } from "../../keyspace/keys";
+import { countRead } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
 import { stringLength } from "../../keyspace/string-bytes";
 import {
@@ -125,7 +125,7 @@ function endsBefore(expiry: i64): bool {
 /** Applies the read's side effects: access time, state bits and expiry. */
 function recordAccess(item: usize, marks: u32, won: bool, made: bool): void {
   if (!has(MC_PEEK)) {
-    touch(item);
+    countRead(item, hash);
     marks |= FETCHED;
   }
   if (won) {

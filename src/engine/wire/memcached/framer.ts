@@ -43,7 +43,7 @@ const UNFINISHED: u32 = 101;
 let cursor: usize = 0;
 
 /** Same contract as `frameResp`. */
-export function frameMemcached(connection: usize, id: u32, start: usize, end: usize): u32 {
+export function frameMemcached(connection: usize, id: u32, start: usize, end: usize, replies: u32): u32 {
   const f = beginFraming(connection, id);
   cursor = isLong(load<u32>(connection, CONN_ARGS_LEFT)) ? start : takeCarry(connection, start);
   if ((load<u8>(connection, CONN_FLAGS) & CONN_UNDECIDED) != 0 && cursor != end) decide(connection);
@@ -62,6 +62,7 @@ export function frameMemcached(connection: usize, id: u32, start: usize, end: us
       // Checked even after the last request, because the next connection needs space for a frame.
       if (f.full != 0) return stop(FRAMED_FULL);
       if (cursor == end) return stop(FRAMED_ALL);
+      if (f.index >= replies) return stop(FRAMED_FULL);
       if (state == SWALLOW) {
         if (!discardInput(connection, end)) return stop(FRAMED_ALL);
         continue;

@@ -1,11 +1,11 @@
 /** Runs the current JSON command as a job. */
-import { frame, frameVersion, noTouch } from "../../../command/context";
+import { frame, frameVersion, hash, noTouch } from "../../../command/context";
 import { findKey } from "../../../command/key";
 import { isWrite } from "../../../command/logged";
 import { currentPart } from "../../../cross-shard/remote";
 import { hasManyDocuments, takesDocuments } from "../../../job/held-tables";
 import { cancelStartedJob, keepTime, startSteps } from "../../../job/job";
-import { touch } from "../../../keyspace/keys";
+import { countRead } from "../../../keyspace/keys";
 import { expiryOrNone } from "../../../keyspace/link";
 import { MODULE_JSON } from "../../../layout/modules";
 import { moduleFormat } from "../../../module/value";
@@ -46,7 +46,7 @@ function pinKey(started: JsonJob): bool {
   started.keyExpiry = expiryOrNone(item);
   started.valueBytes = outsideBytes(item);
   if (!hasFormat(item, moduleFormat(MODULE_JSON))) return true;
-  if (started.countedKeys == 0 && !noTouch) touch(item);
+  if (started.countedKeys == 0 && !noTouch) countRead(item, hash);
   started.pinned = pinTrees(treesOf(item));
   return started.pinned != null;
 }
