@@ -37,7 +37,7 @@ export interface Comparison {
 
 const EXACT_LRU = 'exact LRU';
 const EXACT_FIFO = 'exact FIFO';
-/** The reference for the engine's implementation of S3-FIFO. It is not ranked with the other policies. */
+/** S3-FIFO as published, which the engine's policies extend. It is not ranked with the other policies. */
 export const EXACT_S3_FIFO = 'exact S3-FIFO';
 
 /** Limited because each ringshard process has several threads. */
@@ -58,8 +58,9 @@ export async function compareAll(traces: readonly Trace[], limits: Limits, value
       const { memory, sameItems, peers } = limits;
       const theirs = (peer: RedisPeer) =>
         PEER_POLICIES.map((policy) => one(`${peer.name} ${policy}`, peerWith(peer, policy, memory), memory));
-      const [ringshard, ...rivals] = await Promise.all([
+      const [ringshard, byFrequency, ...rivals] = await Promise.all([
         own(sameItems),
+        take(() => one(`${RINGSHARD} LFU`, ringshardWith(sameItems, 'LFU'), sameItems)),
         ...(peers.length > 0 ? [...peers.flatMap(theirs), own(memory)] : []),
       ]);
       const large = rivals.pop();
@@ -67,7 +68,7 @@ export async function compareAll(traces: readonly Trace[], limits: Limits, value
       return {
         trace: trace.name,
         sameMemory: large === undefined ? [] : [large, ...rivals],
-        sameItems: [ringshard, ...rivals, ...exactly(trace, Math.round(ringshard.items))],
+        sameItems: [ringshard, byFrequency, ...rivals, ...exactly(trace, Math.round(ringshard.items))],
       };
     }),
   );

@@ -14,25 +14,19 @@ const REDIS_ITEM_BYTES = 95;
 const SIZE_CLASSES = 1.2;
 
 /**
- * Uses one shard, because shards split the limit and evict independently. `allkeys-lfu` would give the same result:
- * both names select S3-FIFO. The values repeat one byte, so compression would hide what the policy does.
+ * Uses one shard, because shards split the limit and evict independently. The values repeat one byte, so
+ * compression would hide what the policy does.
  */
-export function ringshardWith(limit: number): ServerCommand {
-  return ringshardCommand(RINGSHARD, [
-    '--shards',
-    '1',
-    '--maxmemory-compression',
-    'no',
-    ...limited(limit, 'allkeys-lru'),
-  ]);
+export function ringshardWith(limit: number, policy: PeerPolicy = 'LRU'): ServerCommand {
+  return ringshardCommand(RINGSHARD, ['--shards', '1', '--maxmemory-compression', 'no', ...limited(limit, policy)]);
 }
 
 export function peerWith(peer: RedisPeer, policy: PeerPolicy, limit: number): ServerCommand {
-  return redisCommand(peer, limited(limit, `allkeys-${policy.toLowerCase()}`));
+  return redisCommand(peer, limited(limit, policy));
 }
 
-function limited(limit: number, policy: string): string[] {
-  return ['--maxmemory', String(limit), '--maxmemory-policy', policy];
+function limited(limit: number, policy: PeerPolicy): string[] {
+  return ['--maxmemory', String(limit), '--maxmemory-policy', `allkeys-${policy.toLowerCase()}`];
 }
 
 /** Estimates the memory that Redis needs for `items` items. */

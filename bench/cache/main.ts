@@ -47,7 +47,7 @@ async function findLimits(options: Options, peers: readonly RedisPeer[]): Promis
 function notesOf({ memory, sameItems, peers }: Limits): string[] {
   const hasPeers = peers.length > 0;
   const mib = (bytes: number) => `${(bytes / 1024 ** 2).toFixed(2)} MiB`;
-  const policies = 'allkeys-lru; allkeys-lfu is the same policy';
+  const policies = 'allkeys-lru unless it says LFU';
   return [
     ...(hasPeers
       ? [

@@ -1,6 +1,6 @@
 /**
- * Reference S3-FIFO as published (Yang et al., SOSP 2023). Any difference from ringshard's hit ratio comes from the
- * engine's implementation, not from the policy.
+ * Reference S3-FIFO as published (Yang et al., SOSP 2023). The engine's differs in that one use promotes a key, and
+ * the small queue's share follows the traffic.
  */
 import type { ExactCache } from './exact.js';
 

@@ -45,6 +45,8 @@ const KINDS: readonly Kind[] = [
   loop(2),
   { name: 'Zipf 0.99 drifting', keys: POPULATION, source: drift },
   { name: 'Zipf 0.99 jumping', keys: POPULATION, source: jumps },
+  { name: 'Zipf 0.99 + sessions', keys: 2 * POPULATION, source: sessions },
+  { name: 'sessions after a deploy', keys: 3 * POPULATION, source: deploy },
 ];
 
 /** Returns the trace names that match `only`, or all if it is empty. */
@@ -126,4 +128,29 @@ function jumps({ items, warmup, counted }: Scale, keyCount: number, random: Rand
   const every = (counted * items) / 2;
   const first = (warmup + counted / 4) * items;
   return (position) => (Math.max(0, Math.ceil((position - first) / every)) * step + ranks.next()) % keyCount;
+}
+
+/** A session is written and then read three times, each time after about half as many requests as the cache has items. */
+const SESSION_REQUESTS = 4;
+
+/** Half of the requests belong to sessions, which have the upper half of the keys. */
+function sessions({ items }: Scale, keyCount: number, random: Random): Source {
+  const ranks = new Zipf(random, keyCount / 2, SKEW);
+  const newKey = scanOf(keyCount);
+  const open = Array.from({ length: Math.ceil(items / 4) }, () => ({ key: 0, left: 0 }));
+  return () => {
+    if (random.below(2) === 0) return ranks.next();
+    const session = open[random.below(open.length)] as (typeof open)[number];
+    if (session.left === 0) [session.key, session.left] = [newKey(), SESSION_REQUESTS];
+    session.left--;
+    return session.key;
+  };
+}
+
+/** The warm-up has Zipf traffic. Then a deploy changes the prefix of every key, and adds sessions. */
+function deploy(scale: Scale, keyCount: number, random: Random): Source {
+  const oldKeys = keyCount / 3;
+  const before = new Zipf(random, oldKeys, SKEW);
+  const after = sessions(scale, keyCount - oldKeys, random);
+  return (position) => (position < scale.warmup * scale.items ? before.next() : oldKeys + after(position));
 }

@@ -114,6 +114,10 @@ describe('traces', () => {
     };
     const jumping = traceOf('jumping').keys;
     expect(most(jumping.subarray(0, 4000))).not.toBe(most(jumping.subarray(-500)));
+    const ofSessions = traceOf('+ sessions').keys.filter((key) => key >= 10_000);
+    expect(ofSessions.length / new Set(ofSessions).size).toBeCloseTo(3.7, 0);
+    const deploy = traceOf('deploy').keys;
+    expect(Math.max(...deploy.subarray(0, 4000))).toBeLessThan(Math.min(...deploy.subarray(4000)));
     expect(most(traceOf('Zipf 1.2').keys)).toBe(0);
   });
 });
@@ -173,6 +177,7 @@ describe('bench:cache', () => {
       expect(sameMemory.map(({ policy }) => policy)).toEqual(peers.length > 0 ? ['ringshard', ...peers] : []);
       expect(sameItems.map(({ policy }) => policy)).toEqual([
         'ringshard',
+        'ringshard LFU',
         ...peers,
         'exact LRU',
         'exact FIFO',
