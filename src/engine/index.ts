@@ -44,7 +44,7 @@ export { checkValues } from "./value/check";
 export { setQuota } from "./eviction/limits";
 export { bytesIn } from "./eviction/pools";
 export { plainCopyBytes } from "./compression/copies";
-export { isCompressing, setBehind } from "./compression/serving";
+export { setBehind } from "./compression/serving";
 export { compressedValues, savedBytes } from "./compression/value";
 export { victimIdleSeconds } from "./eviction/victim-age";
 export { hasGarbage, liveBytes, unsharedBytes, usedBytes } from "./eviction/usage";

@@ -367,7 +367,9 @@ export class State {
   hotItem: usize;
   hotBytes: u32;
   isBehind: bool;
-  offersLeft: u32;
+  /** Whether that has left values plain, and when a sweep for them may begin. */
+  hasPassedOver: bool;
+  sweepDueMs: i64;
 }
 
 /** An export, until it fails; and search indexes. */

@@ -1,59 +1,7 @@
-/** Periodic checks of a server whose memory is full. Each function returns the check to call. */
-import { performance } from 'node:perf_hooks';
+/** Warnings about a full memory. Each function returns a check to call periodically. */
 import { formatMemory, shardCapacity } from '../config/index.js';
 import { PAGE } from '../engine/layout/memory.js';
-import { STAT_DIRTY, STAT_HITS, STAT_MISSES } from '../engine/layout/stats.js';
 import type { ServerParts } from './wiring/index.js';
-
-/** With fewer lookups since the last check, the server is not behind. */
-const LOOKUPS_MIN = 500;
-/** The main thread is saturated if it was this busy. It is then behind, from when WAITING_MIN requests wait at once. */
-const BUSY = 0.9;
-const WAITING_MIN = 32;
-/** With so many, it is behind in any case: it waits for the shards' threads or for the log. */
-const WAITING_MAX = 2048;
-/** The size of a typical lookup. */
-const REQUEST_BYTES = 64;
-
-/** The requests that have been read but not answered, except those of clients that do not take their replies. */
-function waitingRequests({ connections }: ServerParts['acceptor']): number {
-  let requests = 0;
-  for (const connection of connections) {
-    if (connection?.output.isDrained !== true || connection.isAsleep) continue;
-    requests += connection.dueReplies + (connection.input?.length ?? 0) / REQUEST_BYTES;
-  }
-  return requests;
-}
-
-/**
- * Tells the shards when readers wait, so that they compress less (engine/compression/serving.ts). A bulk load saturates
- * the server too, but wants all its keys kept.
- */
-export function watchBacklog({ ports, counters, acceptor }: ServerParts): () => void {
-  let last = { loop: performance.eventLoopUtilization(), lookups: 0, writes: 0 };
-  /** The checks in a row that have found a backlog. One alone may follow a stall of the machine. */
-  let backlogs = 0;
-  const countLookups = (): number => counters.sum(STAT_HITS) + counters.sum(STAT_MISSES);
-  const note = (hasBacklog: boolean): void => {
-    backlogs = hasBacklog ? backlogs + 1 : 0;
-    for (const { engine } of ports) engine.exports.setBehind(backlogs > 1);
-  };
-  // One iteration of the event loop reads all that was waiting in the kernel when it began.
-  const afterIteration = (isSaturated: boolean): void => {
-    const waiting = countLookups() - last.lookups + waitingRequests(acceptor);
-    note(isSaturated ? backlogs > 1 || waiting >= WAITING_MIN : waiting >= WAITING_MAX);
-  };
-  return () => {
-    const now = { loop: performance.eventLoopUtilization(), lookups: countLookups(), writes: counters.sum(STAT_DIRTY) };
-    const writes = now.writes - last.writes;
-    const isSaturated = performance.eventLoopUtilization(now.loop, last.loop).utilization >= BUSY;
-    const hasReaders = now.lookups - last.lookups > (backlogs > 1 ? 0 : Math.max(LOOKUPS_MIN, writes));
-    const isCompressing = ports.some(({ engine }) => engine.exports.isCompressing() !== 0);
-    if (hasReaders && isCompressing) setImmediate(() => afterIteration(isSaturated));
-    else note(false);
-    last = now;
-  };
-}
 
 /** Names the remedy in the server log after the first refusal for memory, which cache libraries tend to swallow. */
 export function watchRefusals({ config, log, stats }: ServerParts): () => void {

@@ -72,6 +72,19 @@ describe('start', () => {
     expect(errors).toMatch(text);
   });
 
+  it("as a cache evicts, and keeps a rewritten policy that is serve's default", async () => {
+    const dir = folder();
+    const args = ['cache', join(dir, 'ringshard.conf')];
+    writeFileSync(args[1] as string, '');
+    const first = await servers.start({ dir }, { args });
+    expect(first.output).toContain('(allkeys-lru)');
+    const client = await servers.open(first);
+    await client.call('CONFIG', 'SET', 'maxmemory-policy', 'noeviction');
+    expect(await client.call('CONFIG', 'REWRITE')).toBe('OK');
+    await first.kill();
+    expect((await servers.start({ dir }, { args })).output).toContain('(noeviction)');
+  });
+
   it('shows options and version', async () => {
     const help = await runProgram(['serve', '--help']);
     expect(help.code).toBe(0);

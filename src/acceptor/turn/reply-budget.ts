@@ -77,7 +77,7 @@ export class ReplyBudget {
   /** How many requests of the client may be framed as one part. */
   repliesAtOnce(connection: Connection): number {
     const bytes = this.#sharing.size === 0 ? PART_BYTES : Math.min(this.#share, PART_BYTES);
-    return Math.ceil(bytes / this.#expectedBytes(connection));
+    return Math.max(Math.floor(bytes / this.#expectedBytes(connection)), 1);
   }
 
   /** If the client has its share, holds it until its replies have been sent or have arrived, and returns true. */

@@ -85,15 +85,6 @@ export function isEdited(item: usize): bool {
   return (flagsOf(item) & (TYPE_MASK | RAW)) == (TYPE_STRING | RAW) && !compressesAll();
 }
 
-/** Call when eviction keeps an item. It may have been passed over (serving.ts). */
-@inline
-export function noteKept(item: usize): void {
-  const s = state();
-  if (s.offersLeft == 0 || s.isBehind) return;
-  s.offersLeft--;
-  if (!isEdited(item)) addCandidate(item);
-}
-
 /** Call when compaction has moved an item. It may have been waiting. */
 @inline
 export function noteMoved(item: usize): void {

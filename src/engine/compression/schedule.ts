@@ -16,6 +16,7 @@ import { raiseLimits } from "../snapshot/allowance";
 import { POOL_COUNT, state } from "../state";
 import { allowsCompression, beginSweep, compressesAll, hasTask, hasWork } from "./candidates";
 import { findUntried, hasUntriedValues, isValueShared, workOfSearch } from "./fields";
+import { catchUp } from "./serving";
 import { compressStep, expandHot, forgetCandidates, retryDeferred } from "./step";
 import { compressAtOnce, STEP_BYTES } from "./task";
 import { savedBytes } from "./value";
@@ -135,6 +136,7 @@ export function compressDraft(draft: Trie, added: u32): void {
 /** One step of housekeeping. Returns false if there is nothing to do. */
 export function compressInBackground(): bool {
   if (!isDue()) return false;
+  catchUp();
   if (compressStep(false) != 0) return true;
   const wasOverdrawn = state().backlogPages != 0;
   state().bytesAfterRun = state().usedBytes;

@@ -10,30 +10,39 @@ import { stringLength } from "../keyspace/string-bytes";
 import { PAGE } from "../layout/memory";
 import { sharePages } from "../memory/grant";
 import { state } from "../state";
+import { beginSweep, hasWork } from "./candidates";
 
 /** Hot strings take up to 1/HOT_SHARE of the memory, and cool down after so long without a read. */
 const HOT_SHARE: f64 = 16;
 const HOT_SHARE_BEHIND: f64 = 4;
 const HOT_SECONDS: u32 = 2;
+/** A server at the edge of its capacity falls behind again and again, and must not sweep each time. */
+const SWEEP_PAUSE_MS: i64 = 10_000;
 
-/** This and the next may be called without the shard's lock. */
+/** It may be called without the shard's lock. */
 export function setBehind(isBehind: bool): void {
   state().isBehind = isBehind;
-}
-
-export function isCompressing(): bool {
-  return state().isCompressing;
 }
 
 function isEvictedHere(item: usize): bool {
   return !state().isFollower && (flagsOf(item) & QUEUED) != 0 && hasQueues(poolOf(item));
 }
 
-/** Whether to leave a candidate plain. Eviction then offers the keys that it keeps for two rounds (`noteKept`). */
+/** Whether to leave a candidate plain for now. Where no value shrinks, trials cost less than another sweep. */
 export function passOver(item: usize): bool {
-  if (!state().isBehind || !isEvictedHere(item)) return false;
-  state().offersLeft = 2 * state().queuedItems;
+  const s = state();
+  if (!s.isBehind || s.compressedValues == 0 || !isEvictedHere(item)) return false;
+  s.hasPassedOver = true;
   return true;
+}
+
+/** Begins a sweep for what was passed over, once the server has caught up. */
+export function catchUp(): void {
+  const s = state();
+  if (!s.hasPassedOver || s.isBehind || hasWork() || s.tickMs < s.sweepDueMs) return;
+  s.hasPassedOver = false;
+  s.sweepDueMs = s.tickMs + SWEEP_PAUSE_MS;
+  beginSweep();
 }
 
 /**

@@ -44,7 +44,7 @@ export function forgetCandidates(): void {
   clearFifo(deferred());
   state().deferredLeft = 0;
   state().hotBytes = 0;
-  state().offersLeft = 0;
+  state().hasPassedOver = false;
 }
 
 /**

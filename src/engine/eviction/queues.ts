@@ -11,7 +11,7 @@
  * weight is reported here, so this file also counts the bytes of each database, and tells compression.
  */
 import { sizeCode } from "../base/size-code";
-import { noteKept, noteWritten } from "../compression/candidates";
+import { noteWritten } from "../compression/candidates";
 import { countCompressed, isCompressed, uncountCompressed } from "../compression/value";
 import { hashOf } from "../index/hash";
 import { databaseRoot } from "../keyspace/databases";
@@ -268,7 +268,6 @@ function examine(pool: Pool, queue: Fifo): usize {
   dequeue(item, weight);
   if (isMain) noteMainExamined(pool, weight);
   if (accesses == 0) return item;
-  noteKept(item);
   // A new key's uses may be one burst. Where keys soon go out of use, further rounds would mostly be those of dead ones.
   const isLasting = isMain && !favoursNewKeys(pool);
   enqueue(item, MAIN, isLasting ? accesses - COUNT_ONE : accesses == COUNT_MASK ? COUNT_ONE : 0, weight);

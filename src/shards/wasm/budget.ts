@@ -24,7 +24,6 @@ export interface BudgetExports {
   savedBytes(): number;
   plainCopyBytes(): number;
   /** Without ownership: see engine/compression/serving.ts. */
-  isCompressing(): number;
   setBehind(isBehind: boolean): void;
 }
 

@@ -200,8 +200,6 @@ describe('reads', () => {
 });
 
 describe('serving comes first', () => {
-  const usage = async (stack: Stack, key: string) => Number((await stack.line(`MEMORY USAGE ${key}`)).slice(1));
-
   it('hot strings are plain within a sixteenth of the memory, until they cool down', async () => {
     const stack = cache({ maxmemory: '32mb' });
     const count = await fill(stack, 40 * MIB, 50_000);
@@ -225,21 +223,18 @@ describe('serving comes first', () => {
     checkQueues(stack);
   });
 
-  it('a server that is behind compresses nothing, and later only what eviction keeps', async () => {
+  it('a server that is behind compresses nothing, and makes up for it afterwards', async () => {
     const stack = cache();
     await fill(stack, 20 * MIB, 50_000);
     housekeep(stack);
     stack.shards[0]?.exports.setBehind(true);
     const before = await info(stack, 'total_compressions');
-    await stack.ask('SET', 'used', textOf(0, 50_000));
-    await stack.line('STRLEN used');
-    for (const key of names('unused', 20)) await stack.ask('SET', key, textOf(1, 50_000));
+    for (const key of names('new', 20)) await stack.ask('SET', key, textOf(1, 50_000));
+    housekeep(stack);
     expect(await info(stack, 'total_compressions')).toBe(before);
     stack.shards[0]?.exports.setBehind(false);
-    const noise = new Random(1).bytes(50_000);
-    for (const key of names('noise', 400)) await stack.ask('SET', key, noise);
-    expect(await usage(stack, 'used')).toBeLessThan(25_000);
-    expect(await info(stack, 'total_compressions')).toBe(before + 1);
+    housekeep(stack);
+    expect(await info(stack, 'total_compressions')).toBe(before + 20);
   });
 });
 
