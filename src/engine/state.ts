@@ -98,12 +98,11 @@ export class State {
   limitedDatabases: u64;
   nextOwnPools: u64;
   nextLimitedDatabases: u64;
-  /** eviction/: whether any pool evicts, the items in all queues, the next entry's tag, the ghosts, and adoption. */
+  /** eviction/: whether any pool evicts, the items in all queues, the ghosts, and adoption. */
   evicts: bool;
   queuedItems: u32;
   /** 0 or ERA; flips when the queues are emptied. */
   era: u32;
-  queueTag: u32;
   ghostTable: u32;
   ghostBuckets: u32;
   hasGhosts: bool;
@@ -416,11 +415,11 @@ export const WHEEL_SIZE: u32 = WHEEL_HEADER + WHEEL_SLOTS * WHEEL_LEVELS * 4;
 /** The pools of eviction (eviction/pools.ts): the shared one, and one for each logical database. */
 export const POOLS: u32 = WHEELS + 2 * WHEEL_SIZE;
 export const POOL_COUNT: u32 = 1 + DATABASES_MAX;
-export const POOL_ENTRY: u32 = 448;
+export const POOL_ENTRY: u32 = 576;
 
 /** The two queues of strings that wait to be compressed (compression/candidates.ts). */
 export const CANDIDATES: u32 = POOLS + POOL_COUNT * POOL_ENTRY;
-export const CANDIDATES_SIZE: u32 = 48;
+export const CANDIDATES_SIZE: u32 = 64;
 
 /** The framer's fields, in the acceptor's memory (wire/staging.ts). */
 export const FRAMER: u32 = CANDIDATES + CANDIDATES_SIZE;

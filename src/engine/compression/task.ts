@@ -57,7 +57,8 @@ export function stepTask(): u32 {
     return isSame ? advanceTask(0, blobData(source), blobLength(source)) : endTask(1);
   }
   const trie = asTrie(dictOf(item));
-  const entry: usize = isHashTrie(item) && !isPathShared(trie, s.taskNameHash) ? findByText(trie, s.taskNameHash, source) : 0;
+  const mayChange = isHashTrie(item) && !isPathShared(trie, s.taskNameHash);
+  const entry: usize = mayChange ? findByText(trie, s.taskNameHash, source) : 0;
   if (entry != 0) return advanceTask(entry, blobData(source), blobLength(source));
   addCandidate(item);
   return endTask(1);

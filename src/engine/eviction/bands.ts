@@ -23,7 +23,7 @@ export function weighsSizes(pool: Pool): bool {
   return (pool.policy & POLICY_BY_SIZE) != 0;
 }
 
-/** LRU: whatever is written passes through the one small queue, so it stays until that has turned over. */
+/** LRU: every new item passes through the one small queue, so it stays until that has turned over. */
 @inline
 export function keepsNewKeys(pool: Pool): bool {
   return (pool.policy & POLICY_BY_FREQUENCY) == 0;

@@ -1,6 +1,7 @@
 /**
  * A FIFO queue of items, in linked pages. Freeing an item leaves a stale entry. An entry is valid only if it points to
- * a live item with the same 3-bit tag; a false match merely evicts an item early.
+ * a live item with the same 3-bit tag. A freed block is soon used again, and a false match would evict its new item early.
+ * So the tag changes only six times along the queue, and entries with the same tag are close to each other.
  *
  *   entry   bits 3-31 address of the item (blocks are aligned to 8), bits 0-2 tag
  *   page    u32 next page | u16 first entry | u16 end of entries | entries
@@ -11,6 +12,8 @@ import { FOR_WORK } from "../memory/margin";
 
 const ENTRIES: u32 = 8;
 const ENTRIES_MAX: u32 = (PAGE - 8) / 4;
+const TAGS_IN_USE: u32 = 6;
+const TAG_OF_PHASE: u32 = 29;
 
 @unmanaged
 export class Fifo {
@@ -18,9 +21,18 @@ export class Fifo {
   tail: u32;
   /** Entries, including stale ones. */
   length: u32;
+  /** The top three bits are the tag of new entries. */
+  phase: u32;
   /** Live items, and their bytes. */
   live: u32;
   bytes: u64;
+}
+
+/** The tag for an entry that is about to be added. */
+@inline
+export function nextTag(queue: Fifo): u32 {
+  queue.phase += (TAGS_IN_USE << TAG_OF_PHASE) / max(queue.length, TAGS_IN_USE);
+  return queue.phase >> TAG_OF_PHASE;
 }
 
 /** Adds an entry; false when there is no page for it. */

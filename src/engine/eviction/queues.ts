@@ -28,7 +28,7 @@ import { POOL_COUNT, state } from "../state";
 import { expandedWeight, isHashTrie, weightOfItem } from "../value/value";
 import { favoursNewKeys, isMainNext, noteMainExamined, noteMiss, noteSmallVictim, resetBalance } from "./balance";
 import { BANDS, bytesInQueues, drawQueue, ghostLifetime, keepsNewKeys, meanWeight, queueFor, queueIn } from "./bands";
-import { clearFifo, Fifo, pop, push } from "./fifo";
+import { clearFifo, Fifo, nextTag, pop, push } from "./fifo";
 import { addGhost, ageOfGhost, dropGhosts, isFromMain, removeGhost, resizeGhosts } from "./ghost";
 import { hasQueues, kindOf, Pool, poolAt, poolOf } from "./pools";
 
@@ -145,12 +145,12 @@ function carriedAccesses(item: usize, flags: u32): u32 {
 
 function enqueue(item: usize, queueBit: u32, accesses: u32, weight: u32): void {
   const s = state();
-  const tag = s.queueTag++ & 7;
   const pool = poolOf(item);
   const isClock = (pool.policy & POLICY_BY_MODIFICATION) != 0;
   if (isClock) queueBit = MAIN;
   const queue = queueFor(pool, queueBit != 0, weight);
   trim(queue);
+  const tag = nextTag(queue);
   if (!push(queue, <u32>item | tag)) return;
   setFlags(item, (flagsOf(item) & ~QUEUE_BITS) | QUEUED | s.era | queueBit | accesses | (tag << TAG_SHIFT));
   queue.live++;
@@ -234,7 +234,12 @@ function trim(queue: Fifo): void {
   for (let i = 0; i < 2; i++) {
     const entry = pop(queue);
     if (entry == 0) return;
-    if (isValid(queue, entry)) push(queue, entry);
+    if (!isValid(queue, entry)) continue;
+    // A key that is often replaced has many entries that match. With a new tag, only this one does.
+    const item: usize = entry & ~7;
+    const tag = nextTag(queue);
+    if (push(queue, <u32>item | tag)) setFlags(item, (flagsOf(item) & ~TAG_MASK) | (tag << TAG_SHIFT));
+    else dequeue(item, weightOfItem(item));
   }
 }
 

@@ -45,7 +45,7 @@ export const CONTROL: u32 = 64 * KIB;
 export const CONTROL_SIZE: u32 = 4 * KIB;
 
 export const STATE: u32 = CONTROL + CONTROL_SIZE;
-export const STATE_SIZE: u32 = 92 * KIB;
+export const STATE_SIZE: u32 = 104 * KIB;
 
 /** u64 `usedBytes` of the state, for threads that have no engine over this memory. */
 export const USED_BYTES: u32 = STATE + 24;

@@ -96,6 +96,18 @@ describe('under LRU', () => {
     }
   });
 
+  it('so does one that gets the memory of a token that was just consumed', async () => {
+    const stack = await afterDeploy({});
+    for (let step = 0; step < 20; step++) await write(stack, names(`before:${step}:`, STEP));
+    for (let step = 0; step < 80; step++) {
+      await write(stack, names(`token:${step}:`, 21), 'x'.repeat(300));
+      await write(stack, names(`page:${step}:`, STEP));
+      if (step < 7) continue;
+      const replies = await stack.askAll(...names(`token:${step - 6}:`, 21).map((key) => ['GETDEL', key]));
+      expect(replies, `step ${step}`).not.toContain('$-1\r\n');
+    }
+  });
+
   it('dead keys leave although nothing is missed, and keys in use stay', async () => {
     const stack = await afterDeploy({});
     const live = names('live:', 20 * STEP);
