@@ -146,8 +146,11 @@ function checkStorage(config: Config, assignments: readonly Assignment[]): void 
     ['cluster-join', config.clusterJoin, 'only a cluster with join can get further nodes'],
   ];
   const [name, , reason] = conflicts.find(([, isSet]) => isSet) ?? [];
-  if (name !== undefined)
-    throw new ConfigError('INVALID_VALUE', `${sourceLabel(name, assignments)} does not go with ${storage}: ${reason}`);
+  if (name === undefined) return;
+  const isGiven = lastOf('cluster-storage', assignments) !== undefined;
+  const hint = isGiven ? '' : ". That is the default of 'ringshard cache' with join; add --cluster-storage disk";
+  const message = `${sourceLabel(name, assignments)} does not go with ${storage}: ${reason}${hint}`;
+  throw new ConfigError('INVALID_VALUE', message);
 }
 
 function overriddenAppendonly(config: Config, assignments: readonly Assignment[]): string[] {

@@ -1,7 +1,13 @@
 /** Warnings about a full memory. Each function returns a check to call periodically. */
-import { formatMemory, shardCapacity } from '../config/index.js';
+import { databasesWithRules, formatMemory, shardCapacity } from '../config/index.js';
 import { PAGE } from '../engine/layout/memory.js';
 import type { ServerParts } from './wiring/index.js';
+
+function remedyForCache(policy: string): string {
+  if (policy.startsWith('allkeys')) return '';
+  const first = policy === 'noeviction' ? "start with 'ringshard cache'" : 'give the keys an expiry';
+  return `for a cache, ${first} or set maxmemory-policy allkeys-lru; otherwise `;
+}
 
 /** Names the remedy in the server log after the first refusal for memory, which cache libraries tend to swallow. */
 export function watchRefusals({ config, log, stats }: ServerParts): () => void {
@@ -9,15 +15,12 @@ export function watchRefusals({ config, log, stats }: ServerParts): () => void {
   return () => {
     if (hasWarned || !stats.hasRefusedForMemory) return;
     hasWarned = true;
-    const { maxmemory, maxmemoryPolicy, databaseMaxmemory } = config.current;
-    const limits = Object.keys(databaseMaxmemory).length === 0 ? 'maxmemory' : 'maxmemory or database-maxmemory';
-    const forCache = maxmemoryPolicy.startsWith('allkeys')
-      ? ''
-      : "for a cache, start with 'ringshard cache' or set maxmemory-policy allkeys-lru; otherwise ";
+    const { maxmemory, maxmemoryPolicy } = config.current;
+    const orOwn = databasesWithRules(config.current).length === 0 ? '' : ', except as INFO databases shows';
     log.warning(
       `A request was refused for lack of memory: maxmemory is ${formatMemory(maxmemory)}, and maxmemory-policy ` +
-        `${maxmemoryPolicy}. Further refusals are only counted, in INFO errorstats`,
-      { action: `${forCache}raise ${limits}, or store less` },
+        `${maxmemoryPolicy}${orOwn}. Further refusals are not logged`,
+      { action: `${remedyForCache(maxmemoryPolicy)}raise the limit, or store less` },
     );
   };
 }

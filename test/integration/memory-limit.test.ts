@@ -1,7 +1,10 @@
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { freePort } from '../support/free-port.js';
 import { plain, type RawClient, request } from '../support/raw-client.js';
 import { ifThorough } from '../support/seed.js';
 import { useServers } from '../support/servers.js';
@@ -22,18 +25,24 @@ async function infoOf(client: RawClient, section: string, name: string): Promise
   return Number(new RegExp(`^${name}:(.*)\r$`, 'm').exec(text)?.[1]);
 }
 
-it.each(['no', 'yes'])('names the remedy once, after the first refusal (log: %s)', async (appendonly) => {
-  const dir = mkdtempSync(join(tmpdir(), 'ringshard-'));
-  servers.later(() => rmSync(dir, { recursive: true }));
-  const server = await servers.start({ maxmemory: '8mb', appendonly, dir });
-  const client = await servers.open(server);
-  const warnings = () => server.output.match(/ # .*'ringshard cache' or set maxmemory-policy/g) ?? [];
-  await fill(client, 'fits', 500);
-  expect(warnings()).toEqual([]);
-  for (const prefix of ['a', 'b']) {
-    expect(await fill(client, prefix, 3000)).toContain(OOM);
-    await expect.poll(warnings).toHaveLength(1);
-  }
+describe.each(['no', 'yes'])('the first refusal logs the remedy (log: %s)', (appendonly) => {
+  const text = VALUE.toString();
+  it.each<[string, (key: number) => string]>([
+    ['SET', (key) => `${request('SET', key, text)}`],
+    ['EXEC', (key) => `${request('MULTI')}${request('SET', key, text)}${request('EXEC')}`],
+    ['memcached', (key) => `set ${key} 0 0 ${text.length}\r\n${text}\r\n`],
+  ])('of %s', async (way, write) => {
+    const dir = mkdtempSync(join(tmpdir(), 'ringshard-'));
+    servers.later(() => rmSync(dir, { recursive: true }));
+    const memcachedPort = await freePort();
+    const server = await servers.start({ maxmemory: '8mb', appendonly, dir, 'memcached-port': memcachedPort });
+    const warnings = () => server.output.match(/ # .*'ringshard cache' or set maxmemory-policy/g) ?? [];
+    for (const count of [500, 3000, 3000]) {
+      const socket = connect(way === 'memcached' ? memcachedPort : server.port, '127.0.0.1');
+      await once(socket.end(Array.from({ length: count }, (_, key) => write(key)).join('')).resume(), 'close');
+      await expect.poll(warnings).toHaveLength(count === 500 ? 0 : 1);
+    }
+  });
 });
 
 describe.each([...ifThorough(1), 4])('memory limit (%i shards)', (shards) => {

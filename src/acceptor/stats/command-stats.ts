@@ -12,6 +12,7 @@ import {
   STAT_CALLS_ENTRY,
   STAT_ERRORS,
   STAT_ERRORS_BY_TEXT,
+  STAT_MC_NO_MEMORY,
   STAT_SAMPLE_BUCKETS,
   STAT_SAMPLE_ENTRY,
   STAT_SAMPLES,
@@ -38,10 +39,13 @@ export interface CommandMetrics {
 const ERROR_CODES_MAX = 128;
 
 const REPLY_TEXTS: readonly string[] = Object.values(TEXTS);
-/** The low words of the engine's counters for those of its errors that mean a lack of memory. */
-const MEMORY_ERRORS: readonly number[] = REPLY_TEXTS.flatMap((text, i) =>
-  /^(-OOM|SERVER_ERROR out of memory)/.test(text) ? [(STATS + STAT_ERRORS_BY_TEXT) / 4 + 2 * i] : [],
-);
+/** An error for lack of memory, also as the reason of an EXECABORT. */
+const MEMORY_ERROR = /(^-?|: )OOM |^SERVER_ERROR out of memory/;
+/** The low words of the engine's counters for such errors. */
+const MEMORY_ERRORS: readonly number[] = [
+  STAT_MC_NO_MEMORY,
+  ...REPLY_TEXTS.flatMap((text, i) => (MEMORY_ERROR.test(text) ? [STAT_ERRORS_BY_TEXT + 8 * i] : [])),
+].map((offset) => (STATS + offset) / 4);
 
 type MetricsByName = Map<string, CommandMetrics>;
 
@@ -63,6 +67,7 @@ export class CommandStats {
   readonly #own = new Map<string, CommandMetrics>();
   readonly #errors = new Map<string, number>();
   #metricsBefore: MetricsByName = new Map();
+  #hasMemoryError = false;
   #errorsBefore = new Map<string, number>();
   /** The totals at the moment when `latency-tracking` was turned off. */
   #untrackedSince: MetricsByName | undefined;
@@ -113,6 +118,7 @@ export class CommandStats {
 
   /** Counts an error reply of the acceptor. */
   noteError(text: string, times = 1): void {
+    this.noteIfForMemory(text);
     const code = errorCode(text);
     count(this.#errors, this.#errors.size < ERROR_CODES_MAX || this.#errors.has(code) ? code : 'ERR', times);
   }
@@ -135,10 +141,15 @@ export class CommandStats {
     return metrics;
   }
 
+  /** For an error of the acceptor that INFO does not count. */
+  noteIfForMemory(text: string): void {
+    this.#hasMemoryError ||= MEMORY_ERROR.test(text);
+  }
+
   /** Whether a client of any protocol has been refused for lack of memory. It is cheap enough to poll. */
   get hasRefusedForMemory(): boolean {
     const hasRefused = ({ engine }: ShardPort): boolean => MEMORY_ERRORS.some((word) => engine.unsigned[word] !== 0);
-    return this.#errors.has('OOM') || this.#ports.some(hasRefused);
+    return this.#hasMemoryError || this.#ports.some(hasRefused);
   }
 
   /** Error replies since the last reset, by their first word. */

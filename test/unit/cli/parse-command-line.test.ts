@@ -222,6 +222,10 @@ describe('cache', () => {
     expect(config(args, environment)).toEqual(config(['serve', ...args.slice(1)]));
   });
 
+  it('names the default that an option conflicts with', () => {
+    expect(JSON.stringify(parse(['cache', ...JOIN, '--appendonly', 'yes']))).toContain('add --cluster-storage disk');
+  });
+
   it('is still a config file where there is one of that name', () => {
     expect(parseCommandLine(['cache'], {}, () => 'port 7', machine)).toMatchObject({
       config: { port: 7, maxmemoryPolicy: 'noeviction' },

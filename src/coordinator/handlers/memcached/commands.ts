@@ -100,6 +100,7 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
   }
 
   #fail(connection: Connection, command: Command, args: readonly Uint8Array[], error: string): AcceptorReply {
+    this.parts.server.stats.noteIfForMemory(error);
     // The error ends the reply to a `get`, so the client would misread the values of its further keys.
     if (continues(command, args)) connection.endAfterReply();
     return refusedReply(error, this.parts.server.acceptor.records.protocol(connection), command, args);
