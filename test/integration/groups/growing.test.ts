@@ -56,7 +56,10 @@ it('a cluster grows to three nodes and shrinks to two while a client writes', as
   c.start();
   await Promise.race([written, untilStatus(a, isSpreadOver(3))]);
   expect((await clusterCommand(c, 'wait', '--nodes', '3')).text).toBe('3 groups, 3 nodes, all nodes are ready\n');
-  expect((await clusterCommand(c, 'status')).text).toMatch(/^3 groups, 3 nodes.*\nb +connected .*moved \d+ bins/s);
+  // The other groups' reports reach a new node some time after the moves.
+  await expect
+    .poll(async () => (await clusterCommand(c, 'status')).text)
+    .toMatch(/^3 groups, 3 nodes.*\nb +connected .*moved \d+ bins/s);
   expect(await clusterCommand(c, 'drain', 'c')).toEqual({ code: 0, text: 'node c may be stopped\n' });
   await c.terminate();
   isWriting = false;
