@@ -2,6 +2,7 @@
  * A FIFO queue of items, in linked pages. Freeing an item leaves a stale entry. An entry is valid only if it points to
  * a live item with the same 3-bit tag. A freed block is soon used again, and a false match would evict its new item early.
  * So the tag changes only six times along the queue, and entries with the same tag are close to each other.
+ * Only in a queue that has just grown severalfold do the oldest entries repeat the tags of newer ones.
  *
  *   entry   bits 3-31 address of the item (blocks are aligned to 8), bits 0-2 tag
  *   page    u32 next page | u16 first entry | u16 end of entries | entries

@@ -4,8 +4,8 @@
  * In the main queue a key that was used is reinserted with a lower access count. The queues' shares of the
  * memory follow the traffic (balance.ts).
  *
- * The LRM policies use the main queue alone, which makes it a CLOCK: a replaced item goes to the tail, and one that is
- * changed in place gets one more round.
+ * The LRM policies use the main queue alone, which makes it a CLOCK: a key that is changed gets one more round, and
+ * one that is replaced also goes to the tail.
  *
  * Each pool (pools.ts) has its own queues, by size (bands.ts), and all share the ghosts. Every change of an item's
  * weight is reported here, so this file also counts the bytes of each database, and tells compression.
@@ -104,6 +104,8 @@ export function adopt(item: usize): void {
 @inline
 export function noteRewritten(item: usize, oldFlags: u32): void {
   noteReplacement(item, (oldFlags & MAIN) != 0 && keepsNewKeys(poolOf(item)) ? inSmallQueue(oldFlags) : oldFlags);
+  // The item often gets a block that its key had before, and so may match a stale entry (fifo.ts).
+  if (countsOnlyChanges(item)) setFlags(item, flagsOf(item) | COUNT_ONE);
 }
 
 /** Called when an item took the place of another one with the same key, for which `noteLeaving` was called. */

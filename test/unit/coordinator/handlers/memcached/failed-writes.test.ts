@@ -27,6 +27,7 @@ function serverWith(protocol: number, answer: Answer = new Failure(ERROR), gateE
     access: { refusal: () => undefined },
     clients: { find: () => undefined },
     pause: {},
+    stats: { noteIfForMemory: () => {} },
     monitors: { showWords: () => {}, showMemcached: () => {} },
     gate: { refusal: () => gateError, isFullIn: () => false },
     longChanges: { make: (change: () => unknown) => change() },
