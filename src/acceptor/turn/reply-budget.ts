@@ -2,6 +2,9 @@
  * Bounds the memory of the replies that all clients together have asked for and not yet read. One read of short requests
  * can ask for hundreds of megabytes, so it is framed in parts, by the size of its client's recent replies. Between two
  * parts, a client that has its share of the budget waits. Its further requests stay in the kernel.
+ *
+ * A client that writes its whole pipeline before it reads would then wait for ever, and only because of the others. So
+ * one that goes on sending without reading is exempt, and has all of `client-output-pause`.
  */
 import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
@@ -17,6 +20,9 @@ const SHARE_MIN = 32 * 1024;
 const AVERAGED = 16;
 /** While values are compressed, any request may need a plain copy, so no client's replies are taken to be shorter. */
 const EXPECTED_MIN = 1024;
+/** A client becomes exempt if it has waited for so many reviews, and has sent so much that is not yet framed. */
+const STALLED_REVIEWS = 10;
+const STALLED_INPUT = 64 * 1024;
 
 /** Call for each reply record, with the replies that it completes and the bytes of its payload. */
 export function noteReplyBytes(
@@ -36,6 +42,9 @@ export class ReplyBudget {
   readonly #outputPause: () => number;
   /** The clients that have had SHARE_MIN or more outstanding since the last review. */
   readonly #sharing = new Set<Connection>();
+  readonly #exempt = new Set<Connection>();
+  /** The clients that are held until they read, with the reviews since. From STALLED_REVIEWS on they are watched. */
+  readonly #waiting = new Map<Connection, number>();
   /** How much longer than in memory the average compressed value is in a reply. */
   #expansion = 0;
 
@@ -53,8 +62,34 @@ export class ReplyBudget {
   /** Call periodically. */
   review(): void {
     this.#measureExpansion();
-    for (const connection of this.#sharing)
-      if (connection.closed || !connection.isBusy) this.#sharing.delete(connection);
+    for (const clients of [this.#sharing, this.#exempt])
+      for (const connection of clients) if (connection.closed || !connection.isBusy) clients.delete(connection);
+    for (const [connection, reviews] of this.#waiting) this.#reviewWait(connection, reviews + 1);
+  }
+
+  #reviewWait(connection: Connection, reviews: number): void {
+    if (connection.closed) this.#waiting.delete(connection);
+    if (connection.closed || connection.output.pending >= this.#outputPause()) return;
+    this.#waiting.set(connection, reviews);
+    if (reviews === STALLED_REVIEWS) connection.watch(true);
+    if (reviews < STALLED_REVIEWS || (connection.input?.length ?? 0) < STALLED_INPUT) return;
+    this.#exempt.add(connection);
+    this.#endWait(connection);
+  }
+
+  #awaitReading(connection: Connection): void {
+    if (this.#waiting.has(connection)) return;
+    this.#waiting.set(connection, 0);
+    connection.hold();
+    connection.output.whenDrained(() => this.#endWait(connection));
+  }
+
+  #endWait(connection: Connection): void {
+    const reviews = this.#waiting.get(connection);
+    if (reviews === undefined) return;
+    this.#waiting.delete(connection);
+    if (reviews >= STALLED_REVIEWS) connection.watch(false);
+    connection.release();
   }
 
   #measureExpansion(): void {
@@ -88,9 +123,9 @@ export class ReplyBudget {
     const due = dueReplies * this.#expectedBytes(connection);
     if (pending + due >= SHARE_MIN) this.#sharing.add(connection);
     const share = this.#share;
-    if (pending >= Math.min(share, this.#outputPause()) && !output.isDrained) {
-      connection.hold();
-      output.whenDrained(() => connection.release());
+    const isFull = pending >= this.#outputPause() || (pending >= share && !this.#exempt.has(connection));
+    if (isFull && !output.isDrained) {
+      this.#awaitReading(connection);
       return true;
     }
     if (due >= share) connection.awaitAnswers();

@@ -36,6 +36,31 @@ it.each<[string, StackOptions]>([
   expect((await stack.askAll(...KEYS.map((key) => ['GET', key]))).join('') === expected).toBe(true);
 });
 
+it('takes the whole pipeline of a client that reads only afterwards, however many others do not read', async () => {
+  const stack = await compressed({});
+  const ask = async (keys: number[]) => {
+    const client = stack.connect();
+    client.socket.isSlow = true;
+    client.send(Buffer.concat(keys.map((key) => request('GET', key))));
+    await stack.settle();
+    return client;
+  };
+  for (let i = 0; i < 50; i++) await ask(KEYS);
+  const idle = await ask(KEYS);
+  const writer = await ask(KEYS.slice(0, 30));
+  writer.send(Buffer.concat(KEYS.map(() => request('SET', 'written', 'x'.repeat(4000)))));
+  for (let round = 0; round < 200; round++) {
+    stack.acceptor.replyBudget.review();
+    await stack.settle();
+  }
+  expect(writer.hasUnsent).toBe(false);
+  expect(idle.connection.output.pending).toBeLessThan(MIB / 2);
+  writer.socket.isSlow = false;
+  writer.socket.read();
+  for (let round = 0; round < 10; round++) await stack.settle();
+  expect(writer.takeReplies()).toHaveLength(30 + KEYS.length);
+});
+
 it('asks a shard that does not answer for no more than the budget', async () => {
   const stack = await compressed({ dispatch: 'ring' });
   const client = stack.connect();
