@@ -6,6 +6,7 @@ import { JOIN_NONE, JOIN_SUM } from '../../engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../engine/layout/reply.js';
 import { copyBytes, copyOf } from '../../shards/wasm/copy.js';
 import type { Engine } from '../../shards/wasm/engine.js';
+import { addLitterIfLimited } from '../../shards/wasm/litter.js';
 import { type PlacedReference, type Reference, releaseReferences } from '../shards/reference.js';
 import type { Exchange, Part } from './exchange.js';
 import type { Output } from './output.js';
@@ -46,8 +47,8 @@ export class Gatherer {
   add(exchange: Exchange, part: Part): void {
     const size = part.end - part.start;
     let kept: Part;
-    if (part.isOwn === true || this.#next + size > this.#arenaEnd) {
-      kept = part.isOwn === true ? part : ownPart(part);
+    if (part.isOwn === true || part.references.length !== 0 || this.#next + size > this.#arenaEnd) {
+      kept = ownPart(part);
     } else {
       copyBytes(this.#engine.bytes, this.#next, part.from, part.start, size);
       const { shard, references } = part;
@@ -143,8 +144,10 @@ function fits(parts: readonly Part[]): boolean {
 }
 
 function ownPart(part: Part): Part {
+  if (part.isOwn === true) return part;
+  addLitterIfLimited(part.end - part.start);
   const from = copyOf(part.from, part.start, part.end);
-  return { shard: part.shard, from, start: 0, end: from.byteLength, references: part.references };
+  return { shard: part.shard, from, start: 0, end: from.byteLength, references: part.references, isOwn: true };
 }
 
 /** One numbered reply, or a fragment of one. */
@@ -160,7 +163,7 @@ interface Fragment {
  */
 function gatherSlowly(parts: readonly Part[], count: number, failure?: Buffer): (Buffer | Reference)[] {
   const replies: Fragment[][] = Array.from({ length: count }, () => []);
-  for (const piece of parts.flatMap(fragmentsOf)) replies[piece.index]?.push(piece);
+  for (const piece of parts.map(ownPart).flatMap(fragmentsOf)) replies[piece.index]?.push(piece);
   return replies.flatMap((pieces) => {
     const join = pieces[0]?.join ?? JOIN_NONE;
     if (failure !== undefined && (pieces.length === 0 || join !== JOIN_NONE)) return [failure];
@@ -168,7 +171,9 @@ function gatherSlowly(parts: readonly Part[], count: number, failure?: Buffer): 
   });
 }
 
+/** The fragments are views of the part, which must have a buffer of its own. */
 function fragmentsOf(part: Part): Fragment[] {
+  const text = part.from as Buffer;
   const view = new DataView(part.from.buffer, part.from.byteOffset);
   const pieces: Fragment[] = [];
   let reference = 0;
@@ -180,10 +185,10 @@ function fragmentsOf(part: Part): Fragment[] {
     for (; ; reference++) {
       const next: PlacedReference | undefined = part.references[reference];
       if (next === undefined || part.start + next.at > end) break;
-      content.push(copyOf(part.from, from, part.start + next.at), next);
+      content.push(text.subarray(from, part.start + next.at), next);
       from = part.start + next.at;
     }
-    content.push(part.isOwn === true ? (part.from as Buffer).subarray(from, end) : copyOf(part.from, from, end));
+    content.push(text.subarray(from, end));
     pieces.push({
       index: view.getUint16(at + GATHER_INDEX, true),
       join: view.getUint16(at + GATHER_JOIN, true),

@@ -10,7 +10,7 @@ import { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { AcceptorOptions } from '../../acceptor/turn/acceptor.js';
 import { Acceptor } from '../../acceptor/turn/acceptor.js';
 import { Dispatcher } from '../../acceptor/turn/dispatcher.js';
-import { hasLog, logBufferBytes } from '../../config/index.js';
+import { logBufferBytes } from '../../config/index.js';
 import type { KeyNote } from '../../rings/messages/notes.js';
 import { KEY_NOTES, readNotes } from '../../rings/messages/notes.js';
 import type { SlowNote } from '../../rings/messages/slow.js';
@@ -60,8 +60,7 @@ export function makeRequestParts({ config, now, log }: Environment, options: Req
     },
   });
   const internal = new InternalRequests(engine, dispatcher, allocate(HASH_BUFFER_BYTES));
-  limitLitter(config.requestBudget);
-  if (hasLog(config.current)) limitLitter(logBufferBytes(config.current.maxmemory));
+  limitLitter(Math.min(config.requestBudget, logBufferBytes(config.current.maxmemory)));
   const outputPause = (): number => config.current.clientOutputPause;
   const acceptor: Acceptor = new Acceptor({
     engine,
