@@ -8,6 +8,7 @@ import {
   ConfigError,
   exactEnvironment,
   findOption,
+  lastOf,
   type Machine,
   type ReadFile,
   readConf,
@@ -161,5 +162,5 @@ function assignmentOf({ name, words }: GivenOption): Assignment {
 
 /** The last value assigned, unvalidated. `dir` and `join` are needed before the options are resolved. */
 function lastWordOf(name: 'dir' | 'join', assignments: readonly Assignment[]): string | undefined {
-  return assignments.findLast(({ option }) => option.name === name)?.words[0];
+  return lastOf(name, assignments)?.words[0];
 }

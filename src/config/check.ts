@@ -10,7 +10,7 @@ import { isDiskless, memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './
 import { NO_DATABASE } from './options/leaderless.js';
 import { type Config, type OptionName, propertyOf } from './options/table.js';
 import { parsePeers, problemWithPeers } from './peers.js';
-import { type Assignment, labelOf, locationPrefix } from './sources/assignment.js';
+import { type Assignment, labelOf, lastOf, locationPrefix } from './sources/assignment.js';
 import { formatMemory } from './text/memory-text.js';
 
 /** Throws a `ConfigError` if individually valid values conflict. Returns warnings for the conflicts it tolerates. */
@@ -194,10 +194,6 @@ function checkUpstash(config: Config, assignments: readonly Assignment[]): void 
 function sourceLabel(name: OptionName, assignments: readonly Assignment[]): string {
   const last = lastOf(name, assignments);
   return last === undefined ? name : locationPrefix(last.origin) + labelOf(last.name, last.origin);
-}
-
-function lastOf(name: OptionName, assignments: readonly Assignment[]): Assignment | undefined {
-  return assignments.findLast(({ option }) => option.name === name);
 }
 
 function count(shards: number): string {

@@ -35,7 +35,7 @@ export {
 } from './options/table.js';
 export { resolveOptionPath, resolveOutputPath } from './paths.js';
 export { type ConfigOptions, configOf, resolveConfig } from './resolve.js';
-export { type Assignment, type Origin, suggestion } from './sources/assignment.js';
+export { type Assignment, lastOf, type Origin, suggestion } from './sources/assignment.js';
 export { readEnvironment, variableOf } from './sources/environment.js';
 export { assignmentsOf, parseConf, type ReadFile, readConf, readIncluded } from './sources/redis-conf.js';
 export { bytesOfText, textOfBytes } from './text/byte-text.js';

@@ -39,8 +39,8 @@ export interface CommandMetrics {
 const ERROR_CODES_MAX = 128;
 
 const REPLY_TEXTS: readonly string[] = Object.values(TEXTS);
-/** An error for lack of memory, also as the reason of an EXECABORT. */
-const MEMORY_ERROR = /(^-?|: )OOM |^SERVER_ERROR out of memory/;
+/** An error for lack of memory, also as the reason of an EXECABORT. Those for a full disk have the same code. */
+const MEMORY_ERROR = /(^-?|: )OOM (?!.*\bdisk\b)|^SERVER_ERROR out of memory/;
 /** The low words of the engine's counters for such errors. */
 const MEMORY_ERRORS: readonly number[] = [
   STAT_MC_NO_MEMORY,

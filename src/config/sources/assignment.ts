@@ -1,6 +1,6 @@
 /** An assignment: an option, its unparsed words and their source. Every configuration source yields a list of these. */
 import { ConfigError } from '../error.js';
-import { type NamedOption, namesOf, OPTION_LIST } from '../options/table.js';
+import { type NamedOption, namesOf, OPTION_LIST, type OptionName } from '../options/table.js';
 import { nearest } from '../text/nearest.js';
 import { quoteWord, splitWords } from '../text/words.js';
 import { type Parsed, WRONG_NUMBER } from '../types/type.js';
@@ -56,4 +56,9 @@ export function locationPrefix(origin: Origin): string {
 export function suggestion(name: string, show: (name: string) => string): string {
   const near = nearest(name.toLowerCase(), OPTION_LIST.flatMap(namesOf));
   return near === undefined ? '' : ` (did you mean ${show(near)}?)`;
+}
+
+/** The assignment that decides an option's value. */
+export function lastOf(name: OptionName, assignments: readonly Assignment[]): Assignment | undefined {
+  return assignments.findLast(({ option }) => option.name === name);
 }

@@ -28,7 +28,7 @@ function isEvictedHere(item: usize): bool {
   return !state().isFollower && (flagsOf(item) & QUEUED) != 0 && hasQueues(poolOf(item));
 }
 
-/** Whether to leave a candidate plain for now. Where no value shrinks, trials cost less than another sweep. */
+/** Whether to leave a candidate plain until the server has caught up. Where no value shrinks, trials cost less than another sweep. */
 export function passOver(item: usize): bool {
   const s = state();
   if (!s.isBehind || s.compressedValues == 0 || !isEvictedHere(item)) return false;

@@ -76,8 +76,8 @@ function followMiss(pool: Pool, ghost: usize): void {
 }
 
 /**
- * Only promotions move the main queue, so without them it would keep dead keys for ever. Under LRU, once it has not been
- * in demand while the whole memory was written, it makes a round for each further time.
+ * Only promotions move the main queue, so without them it would keep dead keys for ever. So under LRU, once as many
+ * keys have been evicted as the cache holds without demand for the main queue, each victim moves it by its share too.
  */
 export function noteSmallVictim(pool: Pool, weight: u32): void {
   if (!keepsNewKeys(pool)) return;

@@ -64,6 +64,27 @@ it.each([
   expect(lost).toBeLessThan(0.05 * 50 * STEP);
 });
 
+it.each([1, 4])('new sessions outlive small keys that were once read, at a follower: %i shards', async (shards) => {
+  const { follower, open } = await start('allkeys-lru', shards);
+  const client = await open(follower);
+  const writeSmall = (keys: string[]) =>
+    pipeline(
+      client,
+      keys.map((key) => ['SET', key, VALUE.slice(0, 400)]),
+    );
+  for (let step = 0; step < 110; step++) {
+    await writeSmall(names(`v1:${step}`, 8 * STEP));
+    await missesOf(client, names(`v1:${step}`, 8 * STEP));
+  }
+  let lost = 0;
+  for (let step = 0; step < 125; step++) {
+    await writeSmall(names(`v2:${step}`, 7 * STEP));
+    await write(client, names(`session:${step}`, 5));
+    if (step >= 25) lost += await missesOf(client, names(`session:${step - 5}`, 5));
+  }
+  expect(lost).toBeLessThan(0.02 * 500);
+});
+
 it('a new leader keeps the keys that were hot at the old one, although they are the oldest', async () => {
   const { cluster, leader, open } = await start('allkeys-lru', 2);
   const first = await open(leader);

@@ -61,3 +61,13 @@ it.each([1, 2])('counts writes for which %i shard(s) had no memory', async (shar
     shards === 1 ? `calls=${done} rejected=1 ` : `calls=${done + 1} rejected=0 `,
   );
 });
+
+it('tells a refusal for memory from one for a full disk', async () => {
+  const stack = new Stack();
+  stack.gate.set({ isDiskFull: true });
+  expect(await stack.line('SET a 1')).toMatch(/^-OOM .* disk /);
+  expect(stack.stats.hasRefusedForMemory).toBe(false);
+  stack.gate.set({ isDiskFull: false, isFull: true });
+  expect(await stack.line('SET a 1')).toMatch(/^-OOM /);
+  expect(stack.stats.hasRefusedForMemory).toBe(true);
+});
