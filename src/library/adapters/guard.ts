@@ -6,6 +6,7 @@
  * the backlog is empty. So a caller never reads a value that it has failed to remove.
  */
 
+import type { Entry } from '../../base/leases.js';
 import { INVALIDATED_MAX } from '../../engine/layout/tags.js';
 import { isForbidden, isMistake, isReply, messageOf, replyOf } from '../embed/cache-errors.js';
 import { errorChannel, outageChannel } from '../embed/cache-events.js';
@@ -180,14 +181,14 @@ export class Guard {
   }
 
   /**
-   * A write without a lease. If it fails, the key is removed: it has an old value, or may get this one after a newer one.
-   * `wider` is a tag of the key, for a full backlog.
+   * A CACHE.SET for any state of its key. If it fails, the key is removed: it has an old value, or may get this one late.
+   * `wider` is a tag of the key, for a full backlog. With `leaseTags`, the write takes a lease first.
    */
-  replace(words: Words, wider?: string): Promise<void> {
-    return ownInvalidations.during([words[1] as string], this.#replace(words, wider));
+  replace(words: Words, wider: string, leaseTags: Words | undefined): Promise<void> {
+    return ownInvalidations.during([words[1] as string], this.#replace(words, wider, leaseTags));
   }
 
-  async #replace(words: Words, wider: string | undefined): Promise<void> {
+  async #replace(words: Words, wider: string, leaseTags: Words | undefined): Promise<void> {
     const removal: Removal = ['UNLINK', words[1] as string];
     const removeLater = (error: unknown): void => {
       if (!this.#backlog.add(removal, wider)) this.report(failureOf(error, false));
@@ -197,11 +198,14 @@ export class Guard {
       removeLater(this.#outage.error);
       throw this.#outage.error;
     }
-    const sent = this.#transmit(words);
+    let hasFailed = false;
+    const isPlain = leaseTags === undefined || this.#forbidden.has('CACHE.LEASE');
+    const sent = isPlain ? this.#transmit(words) : this.#setUnderLease(words, leaseTags, () => hasFailed);
     try {
-      const limitMs = this.#hasAnswered ? this.timeoutMs : this.#patienceMs;
+      const limitMs = this.#hasAnswered ? this.timeoutMs * (isPlain ? 1 : 2) : this.#patienceMs;
       await this.#timed(words, limitMs, this.#onFailure, removeLater, () => sent);
     } catch (error) {
+      hasFailed = true;
       this.#avoidUntil(sent, String(removal[1]));
       // In the client's queue it is right behind the write. Only a pool can change their order.
       const removed = this.#timed(removal, this.timeoutMs).catch((cause) => isFinal(cause) || removeLater(cause));
@@ -209,6 +213,26 @@ export class Guard {
       else removeLater(error);
       throw error;
     }
+  }
+
+  /** Any later change of the key ends the lease, and so voids a late write. One that is overtaken at once counts as done. */
+  async #setUnderLease(words: Words, tags: Words, hasFailed: () => boolean): Promise<unknown> {
+    const key = words[1] as string;
+    const { isPool, send } = this.#connection ?? (await this.connection());
+    const removed = send(['UNLINK', key]);
+    if (isPool) await removed;
+    const leased = send(['CACHE.LEASE', key, `${Math.ceil(2 * Math.max(this.timeoutMs, this.#patienceMs))}`, ...tags]);
+    const reply = await Promise.all([removed, leased]).catch((error: unknown) => {
+      if (!isForbidden(error) || hasFailed()) throw error;
+    });
+    if (reply === undefined) {
+      // Earlier releases did without the command, so a user's permissions may lack it.
+      await send(words);
+      return this.#forbidden.set('CACHE.LEASE', undefined);
+    }
+    const [, , token] = reply[1] as Entry<string>;
+    if (token === null) return null;
+    return send(hasFailed() ? ['CACHE.RELEASE', key, token] : words.toSpliced(3, 0, 'LEASE', token));
   }
 
   /** After a fail-over, the outage can end while the write still waits on the old master's connection. */

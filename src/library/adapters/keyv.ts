@@ -1,5 +1,6 @@
 /** A store for Keyv 5 and 6, and so for cache-manager and NestJS. Each key has its namespace as a tag. */
 import { EventEmitter } from 'node:events';
+import { setTimeout as after } from 'node:timers/promises';
 import { isForbidden } from '../embed/cache-errors.js';
 import { EntryReader, givenTags, tagList } from '../embed/cache-reads.js';
 import { type ClientSource, senderOf, withoutPrefix } from './client.js';
@@ -9,6 +10,8 @@ import { clientOfNode, nodesOf } from './nodes.js';
 export interface KeyvStoreOptions extends GuardOptions {
   /** The tags of a key, for `invalidate`. */
   readonly tags?: (key: string) => readonly string[];
+  /** With false, `set` takes one round trip instead of two, but one that has failed may replace a newer value. */
+  readonly lease?: boolean;
 }
 
 interface Written {
@@ -20,6 +23,8 @@ interface Written {
 /** About 140,000 years. A longer time means for ever. */
 const TTL_MAX_MS = 2 ** 52;
 const BATCH = 500;
+/** A key has no value between the two steps of a `set`. A read pauses for these times before it calls that a miss. */
+const LEASED_PAUSES_MS = [0, 1, 4, 15, 30, 50, 100, 100, 200];
 
 /** If the server is unavailable, a read is a miss, a write returns false, and a removal rejects. */
 export class KeyvStore extends EventEmitter {
@@ -49,9 +54,10 @@ export class KeyvStore extends EventEmitter {
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
     if (typeof value !== 'string') throw new TypeError("KeyvStore needs Keyv's serialization");
     const expiry = ttl && ttl < TTL_MAX_MS ? ['PX', String(Math.max(1, Math.ceil(ttl)))] : [];
-    const words = ['CACHE.SET', this.#prefix + key, value, ...expiry, 'TAGS', ...this.#tagsOf(key)];
+    const tags = this.#tagsOf(key);
+    const words = ['CACHE.SET', this.#prefix + key, value, ...expiry, 'TAGS', ...tags];
     try {
-      await this.#guard.replace(words, this.#prefix);
+      await this.#guard.replace(words, this.#prefix, this.opts.lease === false ? undefined : tags);
       return true;
     } catch (error) {
       this.#tolerate(error);
@@ -126,10 +132,15 @@ export class KeyvStore extends EventEmitter {
   }
 
   /** Keyv cannot refresh a value, so a stale one is a miss. Errors of the option `tags` are thrown, not rejected. */
-  #read(key: string): Promise<string | undefined> {
+  #read(key: string, tries = 0): Promise<string | undefined> {
     const name = this.#prefix + key;
     return this.#reader.read(name, this.#tagsOf(key)).then(
-      ([state, text]) => (state === 'fresh' ? (text as string) : undefined),
+      async ([state, text]) => {
+        const pauseMs = LEASED_PAUSES_MS[tries];
+        if (state !== 'loading' || pauseMs === undefined) return state === 'fresh' ? (text as string) : undefined;
+        if (pauseMs !== 0) await after(pauseMs);
+        return this.#read(key, tries + 1);
+      },
       (error: unknown) => (isForbidden(error) ? this.#readPlainly(name) : Promise.reject(error)),
     );
   }

@@ -188,7 +188,7 @@ class Workload {
     this.counts.foreign++;
   }
 
-  /** Keyv has no leases, so a namespace has one user. It reads its last write or nothing, whatever has failed. */
+  /** Keyv loads without a lease, so a namespace has one user. It reads its last write or nothing, whatever has failed. */
   #keyvUser(client: RedisClient, namespace: string): () => Promise<void> {
     const store = new KeyvStore(client, { ...OPTIONS, tags: (key) => [namespace + key] });
     const [keyv, model] = [new Keyv({ store, namespace }), new Map<string, number>()];

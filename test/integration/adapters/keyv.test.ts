@@ -36,6 +36,37 @@ it("takes a function for tags that understands only the caller's keys", async ()
   await expect(keyv.get('other')).rejects.toThrow(SyntaxError);
 });
 
+it.each([
+  [true, 'new'],
+  [false, 'old'],
+])('with lease %s, a failed write that runs after a newer one leaves the %s value', async (lease, left) => {
+  const [real, failing] = [server().client(), server().client()];
+  let late: unknown[] = [];
+  vi.spyOn(failing, 'call').mockImplementation((...words) => {
+    if (words.flat()[0] !== 'CACHE.SET') return real.call(...words);
+    late = words;
+    return Promise.reject(new Error('UNKNOWNOUTCOME a proxy has given up'));
+  });
+  const store = new KeyvStore(failing, { ...PATIENT, lease, onError: () => {} });
+  expect(await store.set('price', 'old')).toBe(false);
+  await real.call('CACHE.SET', 'keyv::price', 'new');
+  await real.call(...late);
+  expect(await real.call('GET', 'keyv::price')).toBe(left);
+});
+
+it('finds a value at all times while another store replaces it', async () => {
+  const [writer, reader] = [newStore(), newStore()];
+  await writer.set('session', '0');
+  for (let i = 1; i < 50; i++) {
+    const [isSet, ...values] = await Promise.all([
+      writer.set('session', `${i}`),
+      writer.get('session'),
+      reader.get('session'),
+    ]);
+    expect([isSet, ...values]).toEqual([true, `${i}`, expect.any(String)]);
+  }
+});
+
 it('stores for any time, and has a result for each entry', async () => {
   const keyv = new Keyv(newStore());
   const entries = [Infinity, 1e30, 3_600_000.5].map((ttl) => ({ key: `${ttl}`, value: 1, ttl }));
