@@ -122,6 +122,13 @@ groups:
         annotations:
           summary: "Group {{ $labels.group }} can't move keys to another group"
           description: "Run `ringshard cluster status`, and look for a group that is down or full."
+      - alert: RingshardNoFailureTolerated
+        expr: ringshard_cluster_tolerated_failures == 0 and max_over_time(ringshard_cluster_tolerated_failures[1d]) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The cluster of {{ $labels.instance }} survives no further failure"
+          description: "Run `ringshard cluster status`. Start the missing nodes, or remove those that are gone for good."
       - alert: RingshardZoneAtRisk
         expr: max by (zone) (ringshard_groups_at_risk) > 0
         for: 30m

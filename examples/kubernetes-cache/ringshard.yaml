@@ -17,6 +17,8 @@ spec:
       labels:
         app.kubernetes.io/name: ringshard
     spec:
+      # A pod that stops hands its keys over within --shutdown-timeout.
+      terminationGracePeriodSeconds: 70
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
@@ -53,6 +55,7 @@ spec:
             - --node-id=$(POD_NAME)
             # A pod keeps its name, but not its address.
             - --cluster-announce-hostname=$(POD_NAME).ringshard-nodes.$(POD_NAMESPACE).svc
+            - --shutdown-timeout=60
             - --memcached-udp-port=0
           env:
             - name: POD_NAME

@@ -8,6 +8,7 @@
  */
 
 import { PIPELINE_LEVEL, WRITES_LEVEL } from '../config/commands/levels.js';
+import type { DeposalStep } from '../rings/messages/consensus.js';
 import { NO_DISK_ROOM } from '../rings/messages/log-entry.js';
 import { overdueTicks, TROUBLES, type Trouble } from '../rings/messages/trouble.js';
 import { Applier } from './apply/applier.js';
@@ -24,7 +25,10 @@ import type { DiskLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
 import { MemoryLog } from './log/memory-log.js';
 import { Outage } from './outage.js';
+import type { ControlValue } from './peers/control.js';
+import { Deposal } from './propose/deposal.js';
 import { DryRuns } from './propose/dry-runs.js';
+import { ForwardLeases, OwnForwardLease } from './propose/forward-leases.js';
 import { LongRuns } from './propose/long-runs.js';
 import { OwnWrites } from './propose/own-writes.js';
 import type { Pending } from './propose/pending.js';
@@ -66,6 +70,9 @@ export class Driver {
   readonly #parts: DriverParts;
   readonly origins = new Origins();
   readonly #own: OwnWrites;
+  readonly forwardLeases: ForwardLeases;
+  readonly #ownLease: OwnForwardLease;
+  readonly #deposal: Deposal;
   /** The number of the acceptor's last proposal. */
   #lastProposal = 0;
   readonly #uncommitted: Uncommitted;
@@ -115,7 +122,14 @@ export class Driver {
     this.#freshnessMs = Math.max(settings.tickMs, settings.stalenessMs / FRESHNESS_CHECKS);
     this.#freshness = new Freshness({ everyMs: this.#freshnessMs, retryMs, nextRequest });
     this.#suspends = new SuspendWatch(parts, this.#freshness);
-    this.#own = new OwnWrites(settings, { post, pass: (leader, data) => this.#pass(leader, data) });
+    this.forwardLeases = new ForwardLeases(settings.tickMs, parts);
+    this.#ownLease = new OwnForwardLease(settings.tickMs, parts);
+    this.#deposal = new Deposal(settings.tickMs, post);
+    this.#own = new OwnWrites(settings, {
+      post,
+      lease: this.#ownLease,
+      pass: (leader, data) => this.#pass(leader, data),
+    });
     this.reads = new Reads({
       shards,
       post,
@@ -176,6 +190,7 @@ export class Driver {
       applier: this.applier,
       origins: this.origins,
       mayAppend: () => this.#mayAppend && this.dryRuns.reservations.holder === undefined,
+      admits: (from, data) => (from === settings.id ? this.#own.admits(data) : this.forwardLeases.admits(from, data)),
       entryBytesMax: () => this.#entryBytesMax,
     });
     this.longRuns = new LongRuns({ ...parts, id: settings.id, sequencer: this.sequencer, own: this.#own });
@@ -292,6 +307,17 @@ export class Driver {
     this.sequencer.add(from, data);
   }
 
+  takeOffer(offer: ControlValue): void {
+    this.#ownLease.take(offer);
+    if (offer.hasDropped === true) this.pending.passAgain();
+  }
+
+  takeDeposal({ step }: DeposalStep): void {
+    const reason = (): string => 'TRYAGAIN this node was replaced as the leader';
+    if (step === 'resume') this.#deposal.open--;
+    else for (const own of [this.#own, this.dryRuns.own]) own.expire(Number.POSITIVE_INFINITY, reason);
+  }
+
   /** Call last in a round, if the acceptor has proposed nothing further. */
   lendTail(): void {
     const isQuiet = this.pending.count === 0 && this.dryRuns.isIdle;
@@ -320,6 +346,7 @@ export class Driver {
     if (message.type === 'snapshot') this.snapshots.receive(message);
     else if (message.type === 'read-index') this.leaderTime.takeReadRequest(message);
     else raft.step(message);
+    if (message.type === 'read-index') this.forwardLeases.offerIfDue(message.from);
     if (message.type === 'heartbeat') this.readLease.renew(now);
   }
 
@@ -335,6 +362,7 @@ export class Driver {
   /** Messages that were sent to node `id` on an earlier connection may be lost. */
   reconnected(id: NodeId): void {
     if (id === this.#parts.raft.leader) this.pending.passAgain();
+    this.forwardLeases.offer(id);
     this.snapshots.reconnected(id);
   }
 
@@ -386,7 +414,10 @@ export class Driver {
 
   /** An entry of writes goes first: any other would take its place. */
   #passOwn(now: number): void {
-    const leader = this.isRecovered ? this.#leadership.leader : '';
+    const { raft } = this.#parts;
+    const mayPass = raft.leader !== '' && (this.#settings.isAlone || this.#deposal.mayPass(raft, now));
+    const leader = this.isRecovered && mayPass && raft.leader === this.#leadership.leader ? raft.leader : '';
+    this.#own.sendRefusals();
     this.dryRuns.reservations.review(now);
     this.dryRuns.own.pass(now, leader);
     this.sequencer.append();
@@ -479,6 +510,7 @@ export class Driver {
     for (let ready = raft.ready(); ready !== undefined; ready = raft.ready()) this.#serve(ready, now);
     if (!this.#leadership.review(raft)) return;
     this.health.noteLeader();
+    this.forwardLeases.offerToAll();
     this.#nearness.clear();
     this.#passAgain();
   }
@@ -498,7 +530,10 @@ export class Driver {
       // must see it from then on. And a leadership transfer ends the lease.
       this.#publishBehind();
       if (raft.leaseTicksLeft === 0) lane.setLease(0, 0);
-      for (const message of messages) this.#nearness.noteSent(message, now);
+      for (const message of messages) {
+        this.#nearness.noteSent(message, now);
+        if (message.type === 'timeout-now') this.#deposal.handedOverAt = now;
+      }
       transport.send(messages);
     }
     if (append !== undefined) this.#appendToLog(append);

@@ -50,6 +50,9 @@ export class MainMessages {
       case 'reservation':
         driver.dryRuns.take(message);
         break;
+      case 'deposal':
+        driver.takeDeposal(message);
+        break;
       case 'run-done':
         driver.sequencer.takeResult(message);
         break;

@@ -241,6 +241,7 @@ export class ConsensusNode implements ThreadControl {
           maxLevel,
           answers: true,
           streams: true,
+          withdraws: true,
           group,
           tickMs,
           ...(settings.isDiskless && { isDiskless: true }),

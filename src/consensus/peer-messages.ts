@@ -9,6 +9,7 @@ import type { Duties } from './group/duties.js';
 import { AUDIT, PAXOS, type PaxosService } from './leaderless/service.js';
 import type { ControlValue } from './peers/control.js';
 import { RESERVATION } from './propose/dry-runs.js';
+import { FORWARD_LEASE, FORWARD_OFFER } from './propose/forward-leases.js';
 import { RUN_LASTS } from './propose/long-runs.js';
 import type { RaftNode } from './raft/node.js';
 import { LEADER_TIME } from './read/leader-time.js';
@@ -56,12 +57,9 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: Pe
       driver().recallTail(false);
       if (value.kind === PAXOS) paxos()?.take(sender, payload);
       else if (value.kind === AUDIT) paxos()?.compare(sender, payload);
-      else if (value.kind === RESERVATION) driver().dryRuns.takeControl(sender, value);
-      else if (value.kind === RUN_LASTS) driver().longRuns.takeControl(sender, value);
-      else if (value.kind === LEADER_TIME) driver().leaderTime.take(sender, value);
       else if (value.kind === PUBLISHED) postPublished(post, value, payload);
       else if (value.kind === QUESTION || value.kind === REPLY) postQuestion(post, sender, value, payload);
-      else if (!driver().snapshots.control(sender, value, payload)) duties().take(sender, value);
+      else if (!takeInDriver(driver(), sender, value, payload)) duties().take(sender, value);
       wake();
     },
     connected: (id, isConnected) => {
@@ -74,6 +72,17 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: Pe
     carrying: (id, bytes) => driver().carrying(id, bytes),
     unreachable: (id) => raft.reportUnreachable(id),
   };
+}
+
+/** Returns false for a frame that is not the driver's. */
+function takeInDriver(driver: Driver, sender: string, value: ControlValue, payload: Uint8Array): boolean {
+  if (value.kind === RESERVATION) driver.dryRuns.takeControl(sender, value);
+  else if (value.kind === RUN_LASTS) driver.longRuns.takeControl(sender, value);
+  else if (value.kind === LEADER_TIME) driver.leaderTime.take(sender, value);
+  else if (value.kind === FORWARD_OFFER) driver.takeOffer(value);
+  else if (value.kind === FORWARD_LEASE) driver.forwardLeases.take(sender, value);
+  else return driver.snapshots.control(sender, value, payload);
+  return true;
 }
 
 /** Validates messages published on another node and passes them to the main thread. */

@@ -38,6 +38,8 @@ export interface Transport {
   isConnected(id: NodeId): boolean;
   /** Whether a node may be sent snapshot chunks before it has asked for them. */
   takesChunksAhead(id: NodeId): boolean;
+  /** Whether a node's release has forwarding leases (propose/forward-leases.ts). */
+  hasForwardLeases(id: NodeId): boolean;
   /** Whether a member has a shorter tick. Its promise not to vote would end before a lease that this node times. */
   readonly hasFasterPeer: boolean;
   /** The highest feature level that a node supports; undefined unless it is connected. */
@@ -65,6 +67,7 @@ export const ALONE: Transport = {
   setPeers: () => {},
   isConnected: () => false,
   takesChunksAhead: () => false,
+  hasForwardLeases: () => false,
   hasFasterPeer: false,
   maxLevelOf: () => undefined,
   askMaxLevel: (_id, _address, done) => done(undefined),

@@ -33,7 +33,7 @@ export function statusOf(
   { isStopping, gate, cluster, groups }: Lifecycle & SchedulingParts & ClusterParts,
   noLeader = false,
 ): string {
-  if (isStopping()) return 'stopping';
+  if (isStopping() || groups.membership.isStopping) return 'stopping';
   if (gate.isTooSmall) return 'too small';
   if (gate.isBroken) return 'log failed';
   if (cluster.trouble === 'disk hangs') return cluster.trouble;

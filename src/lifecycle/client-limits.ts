@@ -12,6 +12,8 @@ const RESERVED = 32;
 /** Extra descriptors for the log, which keeps its segments open, and for each peer. */
 const RESERVED_LOG = 12;
 const RESERVED_PEER = 4;
+/** For the links of a partitioned cluster, which `maxclients` does not count: about a dozen for each other node. */
+const RESERVED_LINKS = 128;
 /** Descriptors of a thread, which may not have started yet. */
 const PER_THREAD = 4;
 /** A node of a partitioned cluster may get guests, each a server of its own. */
@@ -46,7 +48,8 @@ export function limitClients(config: LiveConfig, log: Logger, hasHttp: boolean):
   const { shards, appendonly, clusterEnabled, peers, replicas, join } = current;
   const servers = replicas > 1 || join !== '' ? SERVERS_MAX : 1;
   const perServer = RESERVED + shards * PER_THREAD + (appendonly || clusterEnabled ? RESERVED_LOG : 0);
-  const reserved = servers * perServer + peers.length * RESERVED_PEER;
+  const reserved =
+    servers * perServer + peers.length * RESERVED_PEER + (replicas !== 0 || join !== '' ? RESERVED_LINKS : 0);
   const available = limit - (openFiles() ?? USUALLY_OPEN) - reserved;
   const wanted = { available, maxclients: current.maxclients, http: hasHttp ? current.httpMaxConnections : 0 };
   const { maxclients, http } = divide(wanted);

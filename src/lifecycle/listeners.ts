@@ -12,6 +12,7 @@ import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Address, Lifecycle } from '../acceptor/lifecycle.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
+import { SILENT_MAX } from '../acceptor/sockets/greeting.js';
 import { isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
 import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
 import { type Stream, TcpListener, type TcpOptions } from '../acceptor/sockets/tcp.js';
@@ -77,13 +78,15 @@ export class Listeners {
       unwantedTls: ({ remoteAddress }) => tls.failures.note('unwanted', remoteAddress),
       backlog: config.current.tcpBacklog,
       keepAlive: () => Math.min(config.current.tcpKeepalive, KEEPALIVE_MAX_S),
-      refuse: (socket) => clients.refuse(socket),
+      refuse: (socket, isNode) => clients.refuse(socket, isNode),
       rejected: new RejectedSockets(),
       threads: this.threads,
       failed: (error) => clients.failed(error),
-      opened: (connection) => {
+      opened: (connection, isNode) => {
         access.begin(connection);
         clients.opened(connection);
+        if (isNode) clients.markGreeted(clients.of(connection));
+        acceptor.exempt(connection, isNode);
         redirects.apply(clients.of(connection));
         guard.opened(connection.socket.remoteAddress);
       },
@@ -100,14 +103,22 @@ export class Listeners {
         guard.closed(address);
       },
     };
-    const resp: TcpOptions = { ...common, refusal: (error) => `-${error}\r\n`, flags: () => clients.flags() };
+    // A guest has no ports. Its host has admitted the connections that it gets.
+    const servesNodes = (): boolean =>
+      config.current.clusterEnabled && this.addresses.length + this.tlsAddresses.length !== 0;
+    const resp: TcpOptions = {
+      ...common,
+      needsGreeting: () => (clients.isAtLimit || server.pause.mode === 'all') && servesNodes(),
+      refusal: (error) => `-${error}\r\n`,
+      flags: () => clients.flags(),
+    };
     const memcached: TcpOptions = {
       ...common,
       refusal: connectionErrorText,
       flags: () => clients.flags() | CONN_MEMCACHED | CONN_UNDECIDED,
     };
     const handshaker: NonNullable<TcpOptions['handshaker']> = (opened) =>
-      tls.handshaker((underWay) => clients.isFull(underWay), opened);
+      tls.handshaker((underWay) => clients.isFull(underWay - (servesNodes() ? SILENT_MAX : 0)), opened);
     this.#resp = new TcpListener(acceptor, resp);
     this.#respTls = new TcpListener(acceptor, { ...resp, handshaker });
     this.#memcached = new TcpListener(acceptor, memcached);

@@ -5,6 +5,7 @@ import { adviseIoThreads } from '../acceptor/sockets/threads/advice.js';
 import { canTransferSockets } from '../acceptor/sockets/threads/io-threads.js';
 import { automaticIoThreads, thisMachine } from '../config/index.js';
 import { dismissSubscribers } from '../coordinator/handlers/pubsub.js';
+import { watchTolerance } from '../coordinator/topology/tolerance.js';
 import type { HttpService } from '../http/index.js';
 import { watchBacklog } from './backlog.js';
 import type { ServerClock } from './clock.js';
@@ -41,6 +42,7 @@ export class Maintenance {
   #timer: NodeJS.Timeout;
   readonly #memoryChecks: readonly (() => void)[];
   readonly #adviseIoThreads: () => void;
+  readonly #checkTolerance: () => void;
   #isReviewingClients = false;
   /** By the machine's clock, so that advancing the server's is no stall. */
   #dueAt = 0;
@@ -51,6 +53,7 @@ export class Maintenance {
     this.#parts = parts;
     this.#rest = new Rest(parts.host === undefined ? undefined : parts.host.#rest);
     this.#memoryChecks = [watchBacklog, watchRefusals, watchFullShards].map((watch) => watch(parts.server));
+    this.#checkTolerance = parts.host === undefined ? watchTolerance(parts.server) : () => {};
     this.#adviseIoThreads = parts.host === undefined && canTransferSockets() ? watchLoad(parts.server) : () => {};
     this.#timer = this.#schedule();
   }
@@ -110,6 +113,7 @@ export class Maintenance {
       http()?.endListeners();
     }
     server.groups.review();
+    this.#checkTolerance();
     guests?.review();
     this.#rest.noteReviewed(performance.now());
   }

@@ -37,6 +37,11 @@ export class Node {
     config.on('loglevel', (level) => {
       log.level = level;
     });
+    const hasList = config.current.join !== '';
+    config.on('join', (list) => {
+      if ((list !== '') !== hasList)
+        throw new Error('only a node that was started with a list can change it, to another list');
+    });
     if (isDiskless(config.current)) refuseStoredCluster(config.current);
     const placement = await this.#openPlacement(isFresh !== true || config.current.clusterEnabled);
     if (placement !== undefined) config.settle({ clusterEnabled: true });
@@ -121,7 +126,10 @@ export class Node {
 
   /** Resolves to the reason if the data could not be saved. */
   async stop(): Promise<string | undefined> {
-    const [, problem] = await Promise.all([this.#close(), this.server.stop({ isForced: true })]);
+    const stopped = this.server.stop({ isForced: true });
+    // Handing over needs the lease.
+    if (this.#roster !== undefined) await stopped;
+    const [, problem] = await Promise.all([this.#close(), stopped]);
     return problem;
   }
 }

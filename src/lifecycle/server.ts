@@ -26,6 +26,7 @@ import { Listeners } from './listeners.js';
 import { Maintenance } from './maintenance.js';
 import { hashKey, makeMemories } from './memories.js';
 import { withHeldClients } from './place/held-clients.js';
+import { leaveRoster } from './place/leaving.js';
 import type { Placement } from './place/placement.js';
 import { startShardThreads } from './shard-threads.js';
 import { Shutdown } from './shutdown.js';
@@ -90,6 +91,8 @@ export class Server {
   #hasStarted = false;
   /** Makes a pending `start` reject. */
   #onEndedEarly: (reason: Error) => void = () => {};
+  /** The server has been told to stop, but still serves. */
+  #isHandingOver = false;
   #stopping: Promise<string | undefined> | undefined;
 
   /** Starts a server; rejects when an address can't be listened on, or there is too little memory. */
@@ -327,7 +330,7 @@ export class Server {
       ioThreads: () => listeners().threads.sizes,
       socketPath: () => listeners().socketPath,
       tlsAddresses: () => listeners().tlsAddresses,
-      isStopping: () => this.isStopping,
+      isStopping: () => this.isStopping && !this.#isHandingOver,
       recoveries: () => this.supervisor,
       shutDown: (how) => this.#endBySelf(0, undefined, how),
       abortShutDown: () => this.#shutdown.abort(),
@@ -400,7 +403,9 @@ export class Server {
       this.#onEndedEarly(new Error(reason));
       return;
     }
-    const problem = await this.stop(how);
+    // The keys of a node that has failed are not to be trusted.
+    const isHurried = exitCode !== 0 && this.#hasRoster;
+    const problem = await this.stop({ isHurried, ...how });
     if (this.#stopping === undefined) return;
     const isLost = problem !== undefined && exitCode === 0;
     this.#options.onEnd?.(isLost ? 1 : exitCode, isLost ? `the data was not saved: ${problem}` : reason);
@@ -431,15 +436,24 @@ export class Server {
     return this.#stopping;
   }
 
+  get #hasRoster(): boolean {
+    return this.#options.guestOf === undefined && this.parts.groups.standing.keeper !== undefined;
+  }
+
   async #stop(how: ShutdownOptions): Promise<string | undefined> {
     const { save, shutdownTimeout } = this.#options.config.current;
     const { executor } = this.parts;
+    const began = performance.now();
+    this.#isHandingOver = this.#hasStarted && this.#hasRoster;
+    if (this.#isHandingOver) await leaveRoster(this.parts, how.isHurried === true ? 0 : shutdownTimeout * 1000);
+    this.#isHandingOver = false;
+    const leftMs = Math.max(shutdownTimeout * 1000 - (performance.now() - began), 0);
     executor.long.stop(shutdownTimeout * SCRIPT_GRACE_MS);
     await Promise.all([this.#logSwitch.settle(), this.#options.guests?.stop()]);
     // A save during startup, or between two groups, could replace the saved file with partial data.
     const hasData = this.#hasStarted && (this.durability !== undefined || !this.parts.cluster.isEnabled);
     const saves = hasData && !this.parts.gate.isTooSmall && (how.saves ?? save.length !== 0);
-    const problem = await this.#shutdown.run({ ...how, saves }, this.#hasStarted ? shutdownTimeout * 1000 : 0);
+    const problem = await this.#shutdown.run({ ...how, saves }, this.#hasStarted ? leftMs : 0);
     if (problem !== undefined && how.isForced !== true) {
       this.#stopping = undefined;
       executor.long.resume();

@@ -20,6 +20,9 @@ export const TOO_MANY_CLIENTS = 'ERR max number of clients reached';
 /** Output buffer limit for unauthenticated clients, in bytes, as in Redis. */
 const UNAUTHENTICATED_OUTPUT_MAX = 1024;
 const FAILED_EVERY_MS = 10_000;
+/** A connection that has greeted like a node must be a link within this time, and before so many others have greeted. */
+const GREETED_MS = 5000;
+const GREETED_MAX = 256;
 
 export class Clients {
   readonly #config: LiveConfig;
@@ -27,8 +30,9 @@ export class Clients {
   readonly #log: Logger;
   readonly #now: () => number;
   readonly #clients = new Map<Connection, Client>();
-  /** The server's own connections, which do not count towards `maxclients`. */
+  /** The server's own connections and those of other nodes, which do not count towards `maxclients`. */
   readonly #own = new Set<Connection>();
+  readonly #greeted = new Set<Client>();
   readonly #byId = new Map<number, Client>();
   /** Clients with input, output or work in progress since the last check. The others cost the checks nothing. */
   #active = new Set<Client>();
@@ -70,10 +74,14 @@ export class Clients {
     return this.#clients.size - this.#own.size;
   }
 
+  get isAtLimit(): boolean {
+    return this.#counted >= this.#config.current.maxclients;
+  }
+
   /** Returns the error to reject a new connection with, or undefined to accept it. */
-  refuse(socket: ClientSocket): string | undefined {
-    const { maxclients, protectedMode } = this.#config.current;
-    if (this.#counted >= maxclients) {
+  refuse(socket: ClientSocket, isNode = false): string | undefined {
+    const { protectedMode } = this.#config.current;
+    if (this.isAtLimit && !isNode) {
       this.rejected++;
       return TOO_MANY_CLIENTS;
     }
@@ -119,6 +127,19 @@ export class Clients {
     if (connection.socket.inProcess !== true) this.markExternal(client);
   }
 
+  /** For a connection that has got past a limit or a pause because it seems to be another node's. */
+  markGreeted(client: Client): void {
+    this.#greeted.add(client);
+    const [oldest] = this.#greeted;
+    if (this.#greeted.size > GREETED_MAX) this.#disconnect(oldest as Client, 'it has not become a link');
+  }
+
+  markLink(client: Client): void {
+    client.isLink = true;
+    this.#greeted.delete(client);
+    if (!client.isGone) this.#own.add(client.connection);
+  }
+
   markExternal(client: Client): void {
     client.isExternal = true;
     this.onExternal?.(client);
@@ -150,6 +171,7 @@ export class Clients {
     this.#clients.delete(connection);
     this.#own.delete(connection);
     this.#active.delete(client);
+    this.#greeted.delete(client);
     this.#byId.delete(client.id);
     this.onClosed?.(client);
   }
@@ -185,6 +207,8 @@ export class Clients {
   /** Closes clients that exceed the idle timeout or an output buffer limit. Called periodically. */
   *enforceLimits(): Steps<void> {
     const now = this.#now();
+    for (const client of this.#greeted)
+      if (now - client.since > GREETED_MS) this.#disconnect(client, 'it has not become a link');
     const active = this.#active;
     this.#checked = active;
     this.#active = new Set();
@@ -192,7 +216,7 @@ export class Clients {
       const { connection, isGone } = client;
       if (isGone) continue;
       connection.onActive = this.#activate;
-      if (this.#exceedsOutputLimit(client, now)) this.#closeForOutputLimit(client);
+      if (!client.isLink && this.#exceedsOutputLimit(client, now)) this.#closeForOutputLimit(client);
       else if (isWorking(connection)) connection.noteActivity();
       this.#closeIfIdle(client, now);
       yield;

@@ -72,6 +72,8 @@ export interface ReplicationOptions {
     noteRunning(lasts: RunLasts): void;
     readonly leader: { start(wanted: RunWanted): Promise<void>; cancel(): void };
   };
+  /** Ends the requests that other groups have forwarded. `withdraw` fails all proposals so far. */
+  readonly endForwarded: (withdraw: () => void) => Promise<void>;
   /** Adopts the cluster's genesis. */
   readonly genesis: (genesis: Genesis) => void;
   /** Adopts a feature level. Returns false if this node cannot, in which case the server stops. */
@@ -379,6 +381,11 @@ export class Replication {
         if (message.data[ENTRY_KIND] === LOG_LOCAL) this.#changes.refuse(message.data, message.error);
         else if (message.data[ENTRY_KIND] === LOG_BATCHES) this.lane.refuse(message);
         else units.refuse(message.data, message.error);
+        break;
+      case 'deposed':
+        void this.#options
+          .endForwarded(() => post({ type: 'deposal', step: 'withdraw' }))
+          .then(() => post({ type: 'deposal', step: 'resume' }));
         break;
       case 'reservation':
         units.takeReservation(message);

@@ -21,6 +21,7 @@ import { beginsTls } from '../tls/hello.js';
 import type { Acceptor } from '../turn/acceptor.js';
 import { BounceBuffer } from '../turn/bounce-buffer.js';
 import { READ_BYTES } from '../turn/framing.js';
+import { isNodeGreeting, SilentConnections } from './greeting.js';
 import type { RejectedSockets } from './rejected-sockets.js';
 import type { IoThreads } from './threads/io-threads.js';
 import { ThreadSocket } from './threads/thread-socket.js';
@@ -30,7 +31,9 @@ export interface TcpOptions {
   /** Seconds, 0: off. */
   readonly keepAlive: () => number;
   /** Returns the error to reject a client with, or undefined to accept it. */
-  readonly refuse: (socket: ClientSocket) => string | undefined;
+  readonly refuse: (socket: ClientSocket, isNode: boolean) => string | undefined;
+  /** Whether a node would be treated otherwise than a client now. A new connection is then judged by its first bytes. */
+  readonly needsGreeting?: () => boolean;
   /** Creates the handshaker of a TLS port. Throws if the TLS configuration is invalid. */
   readonly handshaker?: (opened: (socket: TLSSocket) => void) => TlsHandshaker;
   /** Called before closing a client that speaks TLS to a plaintext port. */
@@ -41,7 +44,7 @@ export interface TcpOptions {
   readonly threads: IoThreads;
   /** Called when accepting fails, for example for lack of file descriptors. */
   readonly failed: (error: Error) => void;
-  readonly opened: (connection: Connection) => void;
+  readonly opened: (connection: Connection, isNode: boolean) => void;
   /** The client has closed its sending side, but may still read. */
   readonly ended: (connection: Connection) => void;
   /** The address is passed because a closed socket no longer has it. */
@@ -58,6 +61,8 @@ interface Opened {
   readonly connection: Connection;
   /** The socket is plaintext, and its client has sent nothing yet. */
   mayBeginTls: boolean;
+  /** `TcpOptions.opened` has been called. */
+  isAdmitted: boolean;
   /** `socket.bytesWritten` when it was last counted. */
   counted: number;
   /** This listener's own handlers of the socket's events. */
@@ -81,6 +86,7 @@ export class TcpListener {
   reads = 0;
   #bytesWritten = 0;
   readonly #opened = new Map<Connection, Opened>();
+  readonly #silent = new SilentConnections<Opened>((opened) => this.#judge(opened, false));
   #handshaker: TlsHandshaker | undefined;
 
   constructor(acceptor: Acceptor, options: TcpOptions) {
@@ -172,6 +178,7 @@ export class TcpListener {
     for (const server of this.#servers) server.close();
     this.#servers.length = 0;
     this.dropHandshakes();
+    for (const { socket, isAdmitted } of this.#opened.values()) if (!isAdmitted) socket.destroy();
   }
 
   dropHandshakes(): void {
@@ -206,10 +213,23 @@ export class TcpListener {
   }
 
   #isRefused(socket: Stream): boolean {
-    const reason = this.#options.refuse(socket);
+    const reason = this.#options.refuse(socket, this.#options.needsGreeting?.() === true);
     if (reason === undefined) return false;
     this.#options.rejected.add(socket, this.#options.refusal(reason));
     return true;
+  }
+
+  /** Returns whether the connection is admitted. */
+  #judge(opened: Opened, isNode: boolean): boolean {
+    const { connection } = opened;
+    const reason = this.#options.refuse(connection.socket, isNode);
+    opened.isAdmitted = reason === undefined;
+    if (reason === undefined) this.#options.opened(connection, isNode);
+    else {
+      connection.reply([Buffer.from(this.#options.refusal(reason))]);
+      connection.endAfterReply();
+    }
+    return opened.isAdmitted;
   }
 
   /** The size of a new connection's reads. */
@@ -286,6 +306,10 @@ export class TcpListener {
 
   /** Called with `length` new bytes in the engine's read buffer. */
   #received(opened: Opened, length: number): void {
+    if (!opened.isAdmitted) {
+      const isFirst = this.#silent.delete(opened);
+      if (!isFirst || !this.#judge(opened, isNodeGreeting(this.#acceptor.readBuffer, length))) return;
+    }
     if (opened.mayBeginTls) {
       opened.mayBeginTls = false;
       if (beginsTls(this.#acceptor.readBuffer, length)) {
@@ -308,7 +332,8 @@ export class TcpListener {
     socket.allowHalfOpen = true;
     const connection = this.#acceptor.open(client, this.#options.flags());
     const address = socket.remoteAddress;
-    this.#options.opened(connection);
+    const isAdmitted = this.#options.needsGreeting?.() !== true;
+    if (isAdmitted) this.#options.opened(connection, false);
     const received = (length: number): void => this.#received(opened, length);
     const data = (bytes: Buffer): void => {
       this.#acceptor.shortReads.run();
@@ -324,7 +349,8 @@ export class TcpListener {
       this.#opened.delete(connection);
       if (client instanceof PlainSocket) this.#options.threads.kept--;
       this.#acceptor.close(connection);
-      this.#options.closed(connection, address);
+      if (opened.isAdmitted) this.#options.closed(connection, address);
+      else this.#silent.delete(opened);
     };
     // 'close' comes only after the other sockets have been read, whose requests must find this client gone.
     const failed = (): void => {
@@ -333,8 +359,18 @@ export class TcpListener {
       this.#acceptor.shortReads.run();
       close();
     };
-    const opened: Opened = { socket, connection, mayBeginTls: client.encrypted !== true, counted: 0, data, end, close };
+    const opened: Opened = {
+      socket,
+      connection,
+      isAdmitted,
+      mayBeginTls: client.encrypted !== true,
+      counted: 0,
+      data,
+      end,
+      close,
+    };
     this.#opened.set(connection, opened);
+    if (!isAdmitted) this.#silent.add(opened);
     if (client instanceof PlainSocket) this.#options.threads.kept++;
     (socket as EventEmitter).on('error', failed).on('data', data).on('end', end).on('close', close);
     if (connection.isHeld && !connection.isWatched) socket.pause();

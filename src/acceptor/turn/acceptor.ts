@@ -46,6 +46,7 @@ export class Acceptor {
   readonly #framing: Framing;
   readonly #abandon: AcceptorOptions['abandon'];
   #holdsAll = false;
+  readonly #exempt = new WeakSet<Connection>();
   /** A cached reading of the monotonic clock, in milliseconds. */
   time = 0;
   /** Counts the reads from all clients. It orders their arrival exactly, which `time` does not. */
@@ -79,10 +80,7 @@ export class Acceptor {
     connection.onEnd = (exchange) => this.#endExchange(connection, exchange);
     connection.onRead = () => this.dispatcher.log?.proposeDeferred(connection);
     connection.onReleased = () => this.#resume(connection);
-    if (this.#holdsAll) {
-      connection.watch(true);
-      connection.hold();
-    }
+    if (this.#holdsAll) setPaused(connection, true);
     return connection;
   }
 
@@ -90,13 +88,17 @@ export class Acceptor {
   holdAll(hold: boolean): void {
     if (this.#holdsAll === hold) return;
     this.#holdsAll = hold;
-    for (const connection of this.connections) {
-      if (connection === undefined) continue;
-      connection.watch(hold);
-      if (hold) connection.hold();
-      else connection.release();
-    }
+    for (const connection of this.connections)
+      if (connection !== undefined && !this.#exempt.has(connection)) setPaused(connection, hold);
     this.#framing.pauseRequests(hold);
+  }
+
+  /** An exempt connection is read even while all others are held, or those that write. */
+  exempt(connection: Connection, isExempt: boolean): void {
+    if (isExempt === this.#exempt.has(connection)) return;
+    this.#exempt[isExempt ? 'add' : 'delete'](connection);
+    connection.hasWritten = isExempt ? false : undefined;
+    if (this.#holdsAll) setPaused(connection, !isExempt);
   }
 
   #endExchange(connection: Connection, exchange: Exchange): void {
@@ -178,4 +180,10 @@ export class Acceptor {
   unframed(connection: Connection): number {
     return this.#framing.unframed(connection);
   }
+}
+
+function setPaused(connection: Connection, isPaused: boolean): void {
+  connection.watch(isPaused);
+  if (isPaused) connection.hold();
+  else connection.release();
 }

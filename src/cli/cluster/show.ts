@@ -51,6 +51,7 @@ export function statusText(document: ClusterDocument, tooSmall: readonly string[
     ...snapshotLines(snapshots),
     levelLine(document),
     ...quorumLines(document),
+    ...toleranceLines(document),
     ...paxosLines(document),
     ...tooSmall.map((name) => `WARNING: ${tooSmallText(name)}`),
     '',
@@ -63,6 +64,11 @@ export function statusText(document: ClusterDocument, tooSmall: readonly string[
 function quorumLines({ quorum }: Partial<ClusterDocument>): string[] {
   if (!quorum?.chosen) return [];
   return [`write quorum ${quorum.chosen}: a write needs ${quorum.write} of the voters, an election ${quorum.election}`];
+}
+
+function toleranceLines({ isCluster, toleratedFailures: failures }: Partial<ClusterDocument>): string[] {
+  if (!isCluster || failures === undefined) return [];
+  return [`the cluster survives ${failures === 0 ? 'no further failure' : count(failures, 'further failure')}`];
 }
 
 function paxosLines({ paxos }: ClusterDocument): string[] {

@@ -84,6 +84,7 @@ export const CONSENSUS = {
     default: '',
     defaultText: 'none',
     summary: 'join the cluster of the nodes at these client ports; the first of them founds it if there is none',
+    live: true,
   }),
   'replace-after': effective(integer(0, INT_MAX), {
     default: 300,

@@ -12,7 +12,7 @@ export const PROCESS = {
   }),
   'shutdown-timeout': effective(integer(0, INT_MAX), {
     default: 10,
-    summary: 'time that clients have to finish when the server stops',
+    summary: 'time that a stopping server has for its clients, and to hand its keys over',
     unit: 'seconds',
     live: true,
   }),

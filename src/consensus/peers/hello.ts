@@ -39,6 +39,8 @@ export interface Hello {
   readonly guest?: string | undefined;
   /** The sender takes an urgent connection, PROGRESS frames, and snapshot chunks ahead of its disk. Earlier releases do not. */
   readonly streams?: true;
+  /** It gives and checks forwarding leases. */
+  readonly withdraws?: true;
   /** The sender's cluster-tick. Earlier releases do not tell it. */
   readonly tickMs?: number;
   /** The sender has `cluster-storage memory`. */
@@ -92,6 +94,7 @@ export function readHello(body: Uint8Array): Hello {
     level,
     maxLevel,
     ...(value?.answers === true && { answers: true }),
+    ...(value?.withdraws === true && { withdraws: true }),
     ...(value?.streams === true && { streams: true }),
     ...(value?.isDiskless === true && { isDiskless: true }),
     ...(isPositive(value?.tickMs) && { tickMs: value.tickMs }),

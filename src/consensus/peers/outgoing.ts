@@ -60,6 +60,8 @@ export type Traffic = 'data' | 'small' | 'urgent';
 
 /** Bounds the remembered reasons, since a peer can choose their text. */
 const REASONS_MAX = 16;
+/** A new member opens its port only after it has been added. These attempts take a few seconds. */
+const STARTING_ATTEMPTS = 8;
 
 export class Outgoing {
   readonly destination: Destination;
@@ -77,6 +79,7 @@ export class Outgoing {
   #advertised: ClientAddress;
   /** The reasons for failure that have been logged since the connection was last open. */
   readonly #logged = new Set<string>();
+  #startingAttempts = STARTING_ATTEMPTS;
 
   constructor(destination: Destination, options: PeersOptions, counters: Counters, events: OutgoingEvents) {
     this.destination = destination;
@@ -193,6 +196,7 @@ export class Outgoing {
     if (hello.streams) this.#dialUrgent(connection);
     this.#isOpen = true;
     this.#logged.clear();
+    this.#startingAttempts = 0;
     this.#backoff.reset();
     this.#options.log('notice', 'connected to a node', this.#fields);
     this.#events.hello(hello);
@@ -211,21 +215,24 @@ export class Outgoing {
       if (wasOpen) this.#events.connected(false, this.#advertised);
       return;
     }
-    // Log each reason once: the connection is retried every second.
-    if (!this.#logged.has(reason)) {
-      const message = wasOpen ? 'the connection to a node has ended' : 'a node can not be reached';
-      // Without disks, a node renews its connections when it gets a log. A failure to connect again is logged.
-      const isRenewed = wasOpen && this.#options.own.isDiskless === true;
-      const isExpected = !this.destination.isOwnWish || reason.endsWith(NO_GUEST) || isRenewed;
-      this.#options.log(isExpected ? 'verbose' : 'warning', message, {
-        ...this.#fields,
-        reason,
-        action: 'unless that node was stopped on purpose, check that it runs and that its peer port is open',
-      });
-    }
-    if (this.#logged.size === REASONS_MAX) this.#logged.clear();
-    this.#logged.add(reason);
+    if (!reason.includes('ECONNREFUSED') || this.#startingAttempts-- <= 0) this.#logEnd(reason, wasOpen);
     this.#timer = setTimeout(() => this.#dial(), this.#backoff.next());
     if (wasOpen) this.#events.connected(false, this.#advertised);
+  }
+
+  /** Logs each reason once: the connection is retried every second. */
+  #logEnd(reason: string, wasOpen: boolean): void {
+    if (this.#logged.has(reason)) return;
+    const message = wasOpen ? 'the connection to a node has ended' : 'a node can not be reached';
+    // Without disks, a node renews its connections when it gets a log. A failure to connect again is logged.
+    const isRenewed = wasOpen && this.#options.own.isDiskless === true;
+    const isExpected = !this.destination.isOwnWish || reason.endsWith(NO_GUEST) || isRenewed;
+    this.#options.log(isExpected ? 'verbose' : 'warning', message, {
+      ...this.#fields,
+      reason,
+      action: 'unless that node was stopped on purpose, check that it runs and that its peer port is open',
+    });
+    if (this.#logged.size === REASONS_MAX) this.#logged.clear();
+    this.#logged.add(reason);
   }
 }

@@ -191,6 +191,10 @@ export class Peers implements Transport {
     return this.#hellos.get(id)?.streams === true;
   }
 
+  hasForwardLeases(id: NodeId): boolean {
+    return this.#hellos.get(id)?.withdraws === true;
+  }
+
   maxLevelOf(id: NodeId): number | undefined {
     const isThere = this.isConnected(id) || this.#incoming.initiatorHello(id) !== undefined;
     return isThere ? this.#hellos.get(id)?.maxLevel : undefined;

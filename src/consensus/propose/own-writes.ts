@@ -1,10 +1,18 @@
 /**
- * Gets this node's writes into the log: passes them to the leader, retries those that may have been lost, and times out
- * waiting clients. Next: sequencer.ts, directly on the leader and through peers/forward.ts from a follower.
+ * Gets this node's writes into the log: passes them to the leader, retries those that may have been lost, and withdraws
+ * those that time out. Next: sequencer.ts, directly on the leader and through peers/forward.ts from a follower.
  */
 import type { FromConsensus } from '../../rings/messages/consensus.js';
-import { ENTRY_KIND, type Placement, UNCONFIRMED, writeEntryHead } from '../../rings/messages/log-entry.js';
+import {
+  ENTRY_KIND,
+  LOG_TICK,
+  type Placement,
+  readEntryHead,
+  UNCONFIRMED,
+  writeEntryHead,
+} from '../../rings/messages/log-entry.js';
 import type { NodeId } from '../raft/entry.js';
+import type { OwnForwardLease } from './forward-leases.js';
 import { Pending, type PendingEntry } from './pending.js';
 
 /** Limit on the data passed to the leader in one batch. */
@@ -19,6 +27,16 @@ const CARRIED_BYTES_PER_MS = 62;
 /** An entry of this size may have kept later ones waiting for the link. */
 const LARGE_BYTES = 64 * 1024;
 
+const FAR_BEHIND = 'UNKNOWNOUTCOME this node was far behind: the write may be done';
+
+/** The error for a withdrawn proposal. It waits until the proposal is in a log, or never will be. */
+interface Refusal {
+  readonly sequence: number;
+  readonly data: Uint8Array;
+  readonly error: string;
+  readonly isFinal: () => boolean;
+}
+
 export interface OwnWritesSettings extends Placement {
   readonly id: NodeId;
 }
@@ -27,6 +45,7 @@ export interface OwnWritesParts {
   readonly post: (message: FromConsensus) => void;
   /** Hands entries to the leader, which may be this node. Returns false if that is not possible now. */
   readonly pass: (leader: NodeId, data: readonly Uint8Array[]) => boolean;
+  readonly lease: Pick<OwnForwardLease, 'renew' | 'withdraw'>;
 }
 
 export class OwnWrites {
@@ -35,6 +54,7 @@ export class OwnWrites {
   readonly pending = new Pending();
   /** Distinguishes this run's entries from those of earlier runs; 0 until the node has recovered. */
   boot = 0n;
+  #refusals: Refusal[] = [];
   #passedAt = 0;
   /** Resends since an entry was last applied. */
   #attempts = 0;
@@ -51,6 +71,7 @@ export class OwnWrites {
     const { pending } = this;
     if (pending.count === 0) return;
     const isLeader = leader === this.#settings.id;
+    if (!isLeader && !this.#parts.lease.renew(leader, this.boot)) return;
     if (!isLeader && pending.isPassed && now - this.#passedAt >= this.#patienceMs) {
       pending.passAgain();
       this.#attempts++;
@@ -99,7 +120,15 @@ export class OwnWrites {
     // The leader is working through this node's scripts.
     if (!Number.isInteger(sequence)) this.#carriedAt = now;
     if (entry !== undefined && entry.data.byteLength >= LARGE_BYTES) this.carrying(entry.data.byteLength, now);
-    return entry !== undefined && !entry.isTimedOut;
+    this.sendRefusals();
+    return entry !== undefined && !entry.isWithdrawn;
+  }
+
+  /** On the leader: whether one of its own proposals may still be appended. */
+  admits(data: Uint8Array): boolean {
+    if (data[ENTRY_KIND] === LOG_TICK || !this.pending.isWithdrawn(readEntryHead(data).sequence)) return true;
+    this.pending.passAgain();
+    return false;
   }
 
   /** Fails the writes that were never sent. The error reply starts with `reason`. */
@@ -108,31 +137,50 @@ export class OwnWrites {
     this.pending.dropUnsent(({ data }) => this.#refuse(data, error));
   }
 
-  /** If a write has waited since before `before`, fails all unsent writes with `reason` and times out the old ones. */
+  /** If a write has waited since before `before`, fails all unsent writes with `reason` and withdraws the old ones. */
   expire(before: number, reason: () => string): void {
     if (this.#carriedAt > before) return;
-    let isOverdue = false;
-    this.pending.eachBefore(before, ({ isTimedOut }) => {
-      isOverdue ||= !isTimedOut;
-    });
-    if (isOverdue) this.dropUnsent(reason());
-    this.pending.eachBefore(before, (entry) => {
-      if (entry.isTimedOut) return;
-      entry.isTimedOut = true;
-      this.#refuse(entry.data, UNCONFIRMED);
+    const overdue: PendingEntry[] = [];
+    this.pending.eachBefore(before, (entry) => entry.isWithdrawn || overdue.push(entry));
+    if (overdue.length === 0) return;
+    this.dropUnsent(reason());
+    this.#withdraw(
+      overdue.filter(({ isSent }) => isSent),
+      UNCONFIRMED,
+    );
+  }
+
+  #withdraw(entries: readonly PendingEntry[], error: string): void {
+    if (entries.length === 0) return;
+    const { pending } = this;
+    const refusals = entries.map((entry) => ({ sequence: entry.sequence, data: pending.withdraw(entry), error }));
+    const all: number[] = [];
+    pending.eachBefore(Number.POSITIVE_INFINITY, ({ sequence, isWithdrawn }) => isWithdrawn && all.push(sequence));
+    const isFinal = this.#parts.lease.withdraw(all[0] as number, all.at(-1) as number);
+    for (const refusal of refusals) this.#refusals.push({ ...refusal, isFinal });
+    this.sendRefusals();
+  }
+
+  /** Call in every round. */
+  sendRefusals(): void {
+    if (this.#refusals.length === 0) return;
+    this.#refusals = this.#refusals.filter(({ sequence, data, error, isFinal }) => {
+      const isDue = this.pending.isDone(sequence) || isFinal();
+      if (isDue) this.#refuse(data, error);
+      return !isDue;
     });
   }
 
   /** A loaded snapshot covers this node's entries up to sequence `done`, so their replies are lost. */
   restored(done: number): void {
     const { pending } = this;
-    for (let entry = pending.oldest; entry !== undefined && entry.sequence < done + 1; entry = pending.oldest) {
-      if (!entry.isTimedOut) this.#refuse(entry.data, 'UNKNOWNOUTCOME this node was far behind: the write may be done');
-      entry.isTimedOut = true;
-      // Only some of its scripts have run, so it keeps its place in the sequence.
-      if (entry.sequence > done) return;
+    for (let entry = pending.oldest; entry !== undefined && entry.sequence <= done; entry = pending.oldest) {
+      if (!entry.isWithdrawn) this.#refuse(entry.data, FAR_BEHIND);
       pending.take(entry.sequence);
     }
+    // Only some of its scripts have run.
+    const { oldest } = pending;
+    if (oldest?.isWithdrawn === false && oldest.sequence < done + 1) this.#withdraw([oldest], FAR_BEHIND);
   }
 
   /**

@@ -1,7 +1,9 @@
 /**
  * This node's proposals that are not yet applied. Once sent, an entry is retried after each leader change or apparent
- * loss until it is applied, even if its clients have timed out with "outcome unknown".
+ * loss until it is applied. One that is withdrawn keeps its place in the sequence, but loses its content.
  */
+import { ENTRY_HEADER, ENTRY_KIND, LOG_TICK } from '../../rings/messages/log-entry.js';
+
 export interface PendingEntry {
   readonly sequence: number;
   /** The number of the acceptor's last proposal before those in this entry. */
@@ -12,8 +14,8 @@ export interface PendingEntry {
   since: number;
   /** The entry may be in some node's log. */
   isSent: boolean;
-  /** The entry's clients have been answered with UNKNOWNOUTCOME. */
-  isTimedOut: boolean;
+  /** The entry's clients get UNKNOWNOUTCOME, even if it is applied. */
+  isWithdrawn: boolean;
 }
 
 export class Pending {
@@ -49,7 +51,7 @@ export class Pending {
 
   /** Queues `data` under the next sequence. */
   add(data: Uint8Array, since: number, follows = 0): PendingEntry {
-    const entry = { sequence: ++this.#sequence, follows, data, since, isSent: false, isTimedOut: false };
+    const entry = { sequence: ++this.#sequence, follows, data, since, isSent: false, isWithdrawn: false };
     this.#entries.push(entry);
     this.bytes += data.byteLength;
     return entry;
@@ -95,6 +97,21 @@ export class Pending {
       this.#head = 0;
     }
     return entry;
+  }
+
+  /** Empties an entry, and returns its data. */
+  withdraw(entry: PendingEntry): Uint8Array {
+    const { data } = entry;
+    entry.isWithdrawn = true;
+    entry.data = new Uint8Array(ENTRY_HEADER);
+    entry.data[ENTRY_KIND] = LOG_TICK;
+    this.bytes += ENTRY_HEADER - data.byteLength;
+    return data;
+  }
+
+  isWithdrawn(sequence: number): boolean {
+    const entry = this.#entries[this.#indexOf(sequence)];
+    return entry?.sequence === sequence && entry.isWithdrawn;
   }
 
   /** Removes the entries that were never sent. No log has seen their sequences, so those are reused. */

@@ -44,6 +44,8 @@ export interface SequencerParts {
   readonly post: (message: FromConsensus) => void;
   /** Whether the log can be written, and no node has reserved it (reservations.ts). */
   readonly mayAppend: () => boolean;
+  /** False for a proposal that its node may have withdrawn (forward-leases.ts). It is asked just before the append. */
+  readonly admits: (from: NodeId, data: Uint8Array) => boolean;
   readonly entryBytesMax: () => number;
   /** Schedules a round. */
   readonly wake: () => void;
@@ -93,9 +95,10 @@ export class Sequencer {
   /** Takes a node's next proposals. Returns false if it must pass them again later. */
   add(from: NodeId, data: readonly Uint8Array[]): boolean {
     const { id, maxPendingBytes } = this.#settings;
-    const { raft, proposer, mayAppend } = this.#parts;
+    const { raft, proposer, mayAppend, admits } = this.#parts;
     // The leader's own proposals wait outside, where a timeout can still tell that they were not done.
     if (!this.#leads() || (from === id && (this.#run !== undefined || !mayAppend()))) return false;
+    if (from !== id && !data.every((one) => admits(from, one))) return false;
     if (this.isIdle && !data.some(hasScripts) && mayAppend()) {
       const isAppended = proposer.propose(data);
       if (isAppended && from !== id) raft.hurryCommit(from);
@@ -122,6 +125,7 @@ export class Sequencer {
     if (this.isIdle || !this.#leads()) return;
     if (this.#run?.base !== raft.lastIndex || !mayAppend()) this.#cancel();
     if (this.#run?.done !== undefined) this.#appendRun(this.#run.done);
+    if (this.#run === undefined) this.#dropWithdrawn();
     while (this.#run === undefined && mayAppend()) {
       const group: Uint8Array[] = [];
       let bytes = 0;
@@ -136,10 +140,18 @@ export class Sequencer {
     }
   }
 
+  #dropWithdrawn(): void {
+    for (let at = this.#queue.length - 1; at >= 0; at--) {
+      const { from, data } = this.#queue[at] as Proposal;
+      if (!this.#parts.admits(from, data)) this.#remove(at, 1);
+    }
+  }
+
   #appendRun({ entries, needsApplied }: RunDone): void {
     const group: Uint8Array[] = [];
     for (let used = 0; used < entries.length; ) {
-      const { data } = this.#queue[group.length] as Proposal;
+      const { from, data } = this.#queue[group.length] as Proposal;
+      if (!this.#parts.admits(from, data)) break;
       group.push(hasScripts(data) ? (entries[used++] as Uint8Array) : data);
     }
     const last = group.at(-1);

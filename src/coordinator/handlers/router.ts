@@ -327,7 +327,8 @@ export class CommandRouter<Parts extends RouterParts>
         ? divertWatch(this.#server, client, command, request)
         : routing.divert(client, command, request);
     if (diverted instanceof Failure) return refuse(diverted);
-    if (diverted !== undefined) return diverted.then((answer) => (answer === undefined ? again() : answer));
+    if (diverted !== undefined)
+      return diverted.then((answer) => (answer === undefined ? again() : this.#follow(connection, command, answer)));
     return serve();
   }
 
@@ -383,11 +384,12 @@ export class CommandRouter<Parts extends RouterParts>
     if (connection.exchanges.length !== 0 && isPublish(command)) return this.#measureInPlace(handler, context);
     const answer = measure(handler, context);
     if (!(answer instanceof Promise) || !this.#server.cluster.isEnabled) return answer;
-    return answer.then((settled) =>
-      settled instanceof Displaced
-        ? this.#serveAtOwner(connection, command, { command, request: { args: settled.args } }, LOCAL_UNROUTED)
-        : settled,
-    );
+    return answer.then((settled) => this.#follow(connection, command, settled));
+  }
+
+  #follow(connection: Connection, command: Command, answer: Answer): Answer | Promise<Answer> {
+    if (!(answer instanceof Displaced)) return answer;
+    return this.#serveAtOwner(connection, command, { command, request: { args: answer.args } }, LOCAL_UNROUTED);
   }
 
   #measureInPlace(handler: Handler<Parts>, context: CommandContext<Parts>): Promise<Answer> {

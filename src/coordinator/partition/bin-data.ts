@@ -18,7 +18,7 @@ export interface BinData {
    * snapshot is loaded. `undefined`: the cluster is not partitioned. `hasAll`: see `hasAllBins` in protocol/state.ts.
    */
   setStates(states: Uint8Array | undefined, token: number, hasAll: boolean): Promise<void>;
-  export(bins: readonly number[]): Promise<BinExport>;
+  export(bins: readonly number[], hottestFirst?: boolean): Promise<BinExport>;
   /** Whether chunks of this total size certainly fit. */
   hasRoomFor(bytes: number): boolean;
   /** Stores a chunk through the log. Rejects if `token` is not the import's, if memory is full, or on an unknown outcome. */
@@ -28,5 +28,7 @@ export interface BinData {
    * of that import's bins: once it resolves, they are empty on every replica. Rejects like `load`.
    */
   purge(bins: readonly number[], token: number): Promise<void>;
+  /** Whether eviction would make room for any further keys. */
+  evicts(): boolean;
   sizes(): Promise<BinSizes>;
 }

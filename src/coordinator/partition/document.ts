@@ -4,7 +4,7 @@ import { majorityOf } from '../../base/majority.js';
 import { BINS } from '../../engine/layout/bins.js';
 import { hostPortText } from '../../rings/messages/client-address.js';
 import { hostAddressOf, isGuest } from '../../rings/messages/guest-address.js';
-import { DOWN_MS, type Gossip, type Heard, type Reach } from './gossip.js';
+import type { Gossip, Heard, Reach } from './gossip.js';
 import { gatheringOf } from './plan/drain.js';
 import { isSeating } from './plan/seats.js';
 import { nextStep } from './plan/steps.js';
@@ -98,24 +98,21 @@ export interface GroupsPicture {
   readonly isDiskless: boolean;
 }
 
-export function groupsDocument(
-  { map, own, gossip, view, doubt, isDiskless }: GroupsPicture,
-  now: number,
-): GroupsDocument {
+export function groupsDocument({ map, own, gossip, view, doubt, isDiskless }: GroupsPicture): GroupsDocument {
   const groups = liveGroups(map);
   const reachOf = (id: GroupId): Reach => {
     const reach = gossip.reachOf(id);
     return doubt === '' || reach === 'up' ? reach : 'unknown';
   };
   const documents = groups.map((group) =>
-    groupDocument(map, view.seats, group, gossip.heardOf(group.id), reachOf(group.id), now),
+    groupDocument(map, view.seats, group, gossip.heardOf(group.id), reachOf(group.id), gossip.isUp(group.id)),
   );
   return {
     cluster: map.cluster,
     replicas: map.replicas,
     group: own,
     groups: documents,
-    zones: zoneDocuments(documents, isDiskless),
+    zones: zoneDocuments(documents, isDiskless, map.replicas),
     isSeating: isSeating(view) || upGroups(view).some((group) => nextStep(view, group) !== undefined),
     isGathering: gatheringOf(view) !== undefined,
     doubt,
@@ -123,8 +120,8 @@ export function groupsDocument(
   };
 }
 
-/** Without disks, no group serves unless most of all nodes run. */
-function zoneDocuments(groups: readonly GroupDocument[], isDiskless: boolean): ZoneDocument[] {
+/** Without disks, no group serves unless most of all nodes run. A sole copy is meant to be forgotten, and stops nothing. */
+function zoneDocuments(groups: readonly GroupDocument[], isDiskless: boolean, replicas: number): ZoneDocument[] {
   const residents = groups.flatMap(({ nodes }) => nodes.filter((node) => !node.isGuest));
   const names = [...new Set(residents.flatMap(({ zone }) => zone ?? []))].sort();
   const serving = groups.filter(({ isUp, bins }) => isUp && bins.length !== 0);
@@ -132,6 +129,7 @@ function zoneDocuments(groups: readonly GroupDocument[], isDiskless: boolean): Z
     const keepsMajority = (nodes: readonly GroupNodeDocument[]): boolean =>
       nodes.filter(({ zone, isConnected }) => zone !== name && isConnected).length >= majorityOf(nodes.length);
     const stopsAll = isDiskless && !keepsMajority(residents);
+    if (isDiskless && replicas === 1 && !stopsAll) return { name, stops: [] };
     const stopped = serving.filter(
       ({ nodes }) => stopsAll || !keepsMajority(nodes.filter(({ role }) => role !== 'learner')),
     );
@@ -143,13 +141,12 @@ function groupDocument(
   map: ClusterMap,
   seats: number,
   group: Group,
-  { report, at }: Heard,
+  { report }: Heard,
   reach: Reach,
-  now: number,
+  isUp: boolean,
 ): GroupDocument {
   const bins = binsOf(map, group.id);
   const maxmemory = report?.maxBytes ?? 0;
-  const isUp = now - at < DOWN_MS;
   const sum = (field: 'keys' | 'bytes' | 'requests'): number =>
     (report?.bins ?? []).reduce((total, load) => total + (bins.includes(load.bin) ? load[field] : 0), 0);
   const nodes = group.nodes.map((node): GroupNodeDocument => {

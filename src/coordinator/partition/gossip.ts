@@ -6,8 +6,8 @@
 import { createHash } from 'node:crypto';
 import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Environment } from '../../acceptor/environment.js';
-import { LOADING } from '../../acceptor/scheduling/gate.js';
 import { ZONES_LEVEL } from '../../config/commands/levels.js';
+import { GOSSIP_MS } from '../../rings/messages/trouble.js';
 import type { Links } from './links/links.js';
 import {
   type ClusterMap,
@@ -22,9 +22,6 @@ import { checkMap } from './protocol/parse.js';
 import type { GroupReport } from './protocol/report.js';
 import type { GroupReplica } from './replica.js';
 
-export const GOSSIP_MS = 1000;
-/** A group whose leader has not reported for this long counts as down. */
-export const DOWN_MS = 4 * GOSSIP_MS;
 /** The number of groups asked in a round, besides any whose report is overdue or has failed to come. */
 const ASKED = 9;
 const OVERDUE_MS = 2.5 * GOSSIP_MS;
@@ -34,7 +31,7 @@ const NEWER_MS = GOSSIP_MS / 2;
 const SCATTER = 0x9e3779b1;
 /** The digest of a node that wants no map in return. */
 const WANTS_NO_MAP = '-';
-const OPTIONS = { purpose: 'gossip', timeoutMs: 2 * GOSSIP_MS };
+const OPTIONS = { purpose: 'gossip', isPrompt: true };
 
 /** The reply to GROUP GOSSIP. It has the map if the sender's is different, and a report if the node leads. */
 export interface News {
@@ -67,7 +64,7 @@ export type Reach = 'up' | 'leaderless' | 'silent' | 'unknown';
 
 type GossipParts = Pick<Environment, 'elapsed' | 'log'>;
 type Replica = Pick<GroupReplica, 'map' | 'state' | 'hear'>;
-type GossipLinks = Pick<Links, 'nodesOf' | 'callNode'>;
+type GossipLinks = Pick<Links, 'nodesOf' | 'callNode' | 'addressOf' | 'liveness' | 'times'>;
 
 export class Gossip {
   readonly #environment: GossipParts;
@@ -75,8 +72,6 @@ export class Gossip {
   readonly #links: GossipLinks;
   readonly #ownReport: () => GroupReport | undefined;
   readonly #heard = new Map<GroupId, Heard>();
-  /** By group and name, whether a member has answered when it was last asked. A report starts this anew. */
-  readonly #answers = new Map<GroupId, Map<string, boolean>>();
   readonly #asking = new Set<GroupId>();
   /** Where the last round began, in this node's order of the groups. */
   #next = 0;
@@ -102,10 +97,17 @@ export class Gossip {
     return this.#heard.get(group) as Heard;
   }
 
+  /** Whether a group's leader has reported lately, or has been asked only lately. */
+  isUp(group: GroupId): boolean {
+    return this.#environment.elapsed() - this.heardOf(group).at < this.#links.times.downMs;
+  }
+
   reachOf(group: GroupId): Reach {
     const { report, at } = this.heardOf(group);
-    if (report !== undefined && this.#environment.elapsed() - at < DOWN_MS) return 'up';
-    const answers = this.#links.nodesOf(group).map(({ name }) => this.#answers.get(group)?.get(name));
+    if (report !== undefined && this.isUp(group)) return 'up';
+    const links = this.#links;
+    const ageMs = this.#environment.elapsed() - at;
+    const answers = links.nodesOf(group).map((node) => links.liveness.hasAnswered(links.addressOf(node), ageMs));
     if (answers.includes(true)) return 'leaderless';
     return answers.length === 0 || answers.includes(undefined) ? 'unknown' : 'silent';
   }
@@ -135,7 +137,6 @@ export class Gossip {
     for (const group of this.#heard.keys()) {
       if (this.#replica.map === undefined || findGroup(this.#replica.map, group) !== undefined) continue;
       this.#heard.delete(group);
-      this.#answers.delete(group);
     }
   }
 
@@ -198,7 +199,7 @@ export class Gossip {
     const now = this.#environment.elapsed();
     return Object.entries(ages).flatMap(([group, ageMs]) => {
       const { report, at = 0 } = group === this.#replica.state?.id ? {} : (this.#heard.get(group) ?? {});
-      return report !== undefined && now - at < Math.min(ageMs - NEWER_MS, DOWN_MS)
+      return report !== undefined && now - at < Math.min(ageMs - NEWER_MS, this.#links.times.downMs)
         ? [[report, Math.ceil(now - at)]]
         : [];
     });
@@ -215,24 +216,17 @@ export class Gossip {
     const [node] = this.#links.nodesOf(group);
     if (node === undefined) return;
     this.#asking.add(group);
-    const answers = this.#answers.get(group) ?? new Map<string, boolean>();
-    this.#answers.set(group, answers);
     try {
       const askedAt = elapsed();
       const { map, report, relayed = [] } = await this.#exchange(node, wantsRelayed ? ['', this.#agesText] : []);
       // Counted from the request, so that a report gets older on its way, never younger.
       for (const [other, ageMs] of relayed) this.#noteRelayed(other, askedAt - ageMs);
-      if (report?.group === group) {
-        this.#heard.set(group, { report, at: elapsed(), error: '' });
-        answers.clear();
-      }
-      answers.set(node.name, true);
+      if (report?.group === group) this.#heard.set(group, { report, at: elapsed(), error: '' });
       // The node lacks something that this one knows.
       if (map !== undefined && this.#digestOf(map) !== this.#digestOf(this.#replica.map ?? map))
         await this.#exchange(node, [JSON.stringify(this.#replica.map)]);
     } catch (failure) {
       const error = (failure as Error).message;
-      answers.set(node.name, error.endsWith(LOADING));
       if (before.error === '')
         log.warning('a group does not answer', {
           group,
@@ -248,7 +242,8 @@ export class Gossip {
 
   get #agesText(): string {
     const now = this.#environment.elapsed();
-    const ageOf = ({ report, at }: Heard): number => (report === undefined ? 2 * DOWN_MS : Math.floor(now - at));
+    const ageOf = ({ report, at }: Heard): number =>
+      report === undefined ? 2 * this.#links.times.downMs : Math.floor(now - at);
     return JSON.stringify(Object.fromEntries(this.#unasked().map((id) => [id, ageOf(this.heardOf(id))])));
   }
 

@@ -6,9 +6,10 @@
 import type { PeerQuestions } from '../../acceptor/replication/peers/peer-questions.js';
 import type { HostPort } from '../../rings/messages/client-address.js';
 import type { ConsensusStatus } from '../../rings/messages/consensus.js';
+import { GOSSIP_MS } from '../../rings/messages/trouble.js';
 import type { BinData } from './bin-data.js';
 import { type GroupsDocument, groupsDocument } from './document.js';
-import { DOWN_MS, GOSSIP_MS, Gossip, type News } from './gossip.js';
+import { Gossip, type News } from './gossip.js';
 import { type Guests, NO_GUESTS } from './guests.js';
 import { Leader } from './leader.js';
 import { Links } from './links/links.js';
@@ -21,6 +22,7 @@ import { Moves } from './moves.js';
 import { Transits } from './plan/transits.js';
 import type { View } from './plan/view.js';
 import type { Change } from './protocol/changes.js';
+import type { CopyLimits } from './protocol/copy.js';
 import { binsOf, type ClusterMap, findGroup, type GroupId, groupIdOf, homeOf, liveGroups } from './protocol/map.js';
 import { checkMap } from './protocol/parse.js';
 import type { GroupReport } from './protocol/report.js';
@@ -126,19 +128,20 @@ export class Groups extends GroupReplica {
   }
 
   /** Starts to move bins of this group, on its leader. Resolves to the move's number. */
-  async move(to: GroupId, bins: readonly number[]): Promise<number> {
+  async move(to: GroupId, bins: readonly number[], limits?: CopyLimits): Promise<number> {
     const { state, map } = this;
     if (state === undefined || map === undefined) throw new Error('this cluster is not partitioned');
     if (!this.leads) throw new Error("only a group's leader starts a move");
+    if (this.membership.isStopping && limits === undefined) throw new Error('this node stops');
     if (findGroup(map, to) !== undefined && findGroup(state.map, to) === undefined)
       await this.propose({ type: 'learn', map });
     const keys = bins.reduce((sum, bin) => sum + this.#leader.meter.loadOf(bin).keys, 0);
-    return this.moves.mover.start(to, bins, keys);
+    return this.moves.mover.start(to, bins, keys, limits);
   }
 
   /** Whether a group's leader has reported lately. */
   isUp(group: GroupId): boolean {
-    return this.#parts.elapsed() - this.gossip.heardOf(group).at < DOWN_MS;
+    return this.gossip.isUp(group);
   }
 
   /** The other groups with bins that a guest of this node leads. Cluster clients take this node for their master. */
@@ -162,7 +165,7 @@ export class Groups extends GroupReplica {
     const picture = { map, own: state.id, gossip: this.gossip, view: this.view() as View, doubt: this.doubt };
     const { incarnation } = this.standing;
     return {
-      ...groupsDocument({ ...picture, isDiskless: incarnation !== undefined }, this.#parts.elapsed()),
+      ...groupsDocument({ ...picture, isDiskless: incarnation !== undefined }),
       ...(incarnation && { hasLease: incarnation.hasLease }),
     };
   }

@@ -84,7 +84,7 @@ export class Leader {
   }
 
   report(state: GroupState, status: ConsensusStatus, mover: Mover): GroupReport {
-    const { config, elapsed } = this.#parts;
+    const { config, elapsed, data } = this.#parts;
     return {
       group: state.id,
       leader: status.id,
@@ -92,6 +92,7 @@ export class Leader {
       isExporting: state.outgoing !== undefined,
       isImporting: state.incoming !== undefined,
       maxBytes: config.current.maxmemory,
+      evicts: data.evicts(),
       knowsGuests: status.level >= GUESTS_LEVEL,
       level: status.level,
       commit: status.commitIndex,

@@ -6,6 +6,7 @@ import { BIN_ABSENT } from '../../engine/layout/bins.js';
 import type { Gossip } from './gossip.js';
 import type { Link } from './links/link.js';
 import type { Links } from './links/links.js';
+import { CANCELLED } from './protocol/changes.js';
 import { Importer, isAbandoned } from './protocol/importer.js';
 import type { GroupId } from './protocol/map.js';
 import { Mover } from './protocol/mover.js';
@@ -50,7 +51,7 @@ export class Moves {
       log: replica,
       clock: { elapsed, wall: () => Math.round(toWallClock(now())), sleep: (ms) => after(ms) },
       target: (group) => remoteTarget(parts, links, group, () => this.prepareTarget(group)),
-      export: (bins) => data.export(bins),
+      export: (bins, hottestFirst) => data.export(bins, hottestFirst),
       settle: (move) => this.#settleAll(move),
       rate: () => config.current.moveRate,
       isQuiet: (group) => this.#isQuiet(group),
@@ -139,6 +140,7 @@ export class Moves {
     const { log } = this.#parts;
     const fields = { move: number, to, bins: bins.length, ms: endMs - startMs };
     if (phase === 'done') log.notice('bins were moved', { ...fields, keys: sentKeys, heldMs: Math.round(heldMs) });
+    else if (error === CANCELLED) log.notice('a move of bins was cancelled', fields);
     else
       log.warning('a move of bins has failed', {
         ...fields,
@@ -150,8 +152,6 @@ export class Moves {
 
 /** The time that a target gets to begin an import. It may first have to delete the keys of an earlier attempt. */
 const BEGIN_MS = 60_000;
-/** The time that a target gets to accept or refuse a move. It is short, because clients wait meanwhile. */
-const DECIDE_MS = 2000;
 
 /** The target of a move, reached over a link. handlers/partition/moves.ts answers on the other side. */
 function remoteTarget({ now }: Environment, links: Links, group: GroupId, prepare: () => Promise<void>): Target {
@@ -167,7 +167,11 @@ function remoteTarget({ now }: Environment, links: Links, group: GroupId, prepar
   return {
     begin: async ({ from, number, epoch, bins }) => {
       const words = ['GROUP', 'IMPORT', from, number, epoch, ...bins];
-      const [reply, used] = await links.converse(group, words, { purpose: 'move', timeoutMs: BEGIN_MS });
+      const [reply, used] = await links.converse(group, words, {
+        purpose: 'move',
+        timeoutMs: BEGIN_MS,
+        isPatient: true,
+      });
       const token = Number(reply);
       link = used;
       await load(token, new Uint8Array(0)).catch((error: Error) => {
@@ -182,8 +186,8 @@ function remoteTarget({ now }: Environment, links: Links, group: GroupId, prepar
     load,
     decide: async ({ from, number }, accepts) => {
       const words = accepts ? ['ACCEPT', from, number, Math.ceil(now())] : ['REFUSE', from, number];
-      // A refusal must not queue behind the chunk that has failed.
-      const options = { purpose: accepts ? 'move' : 'refuse', timeoutMs: DECIDE_MS };
+      // A refusal must not queue behind the chunk that has failed. The limit is short, because clients wait meanwhile.
+      const options = { purpose: accepts ? 'move' : 'refuse', timeoutMs: links.times.answerMs };
       return checkMap(JSON.parse(String(await links.callGroup(group, ['GROUP', ...words], options))));
     },
   };

@@ -10,6 +10,7 @@ import { ROUTE_ELSEWHERE } from '../../engine/layout/bins.js';
 import { Failure, OK } from '../../rings/messages/value.js';
 import type { BinData } from './bin-data.js';
 import { applyChange, type Change } from './protocol/changes.js';
+import { checkInvariants, checkOwners } from './protocol/invariants.js';
 import { type ClusterMap, mergeMaps } from './protocol/map.js';
 import type { GroupLog } from './protocol/ports.js';
 import { binRoutes, binStates, type GroupState, hasAllBins, isDeparting } from './protocol/state.js';
@@ -66,6 +67,7 @@ export class GroupReplica implements GroupLog {
   async apply(change: Change): Promise<Answer> {
     const next = applyChange(this.state, change);
     if (typeof next === 'string') return new Failure(`ERR ${next}`);
+    checkInvariants(this.state, next, change);
     await this.#adopt(next, change);
     return OK;
   }
@@ -73,6 +75,7 @@ export class GroupReplica implements GroupLog {
   /** Merges another node's map. */
   hear(heard: ClusterMap): void {
     if (this.map?.cluster !== heard.cluster) return;
+    checkOwners(this.map, heard);
     const map = mergeMaps(this.map, heard, this.state?.id);
     if (map !== this.map) this.#publish(map, undefined);
   }

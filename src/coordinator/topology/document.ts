@@ -7,6 +7,7 @@ import type { PaxosStatus } from '../../rings/messages/registers.js';
 import { NOT_JOINED } from '../partition/membership/join-protocol.js';
 import type { Asker } from './cluster.js';
 import type { ClusterParts } from './parts.js';
+import { toleratedFailures } from './tolerance.js';
 
 export interface NodeDocument {
   readonly name: string;
@@ -46,6 +47,8 @@ export interface ClusterDocument {
   readonly isTooSmall: boolean;
   readonly featureLevel: number;
   readonly quorum: QuorumStatus;
+  /** How many further nodes may fail. Earlier releases leave this out. */
+  readonly toleratedFailures: number;
   readonly commit: number;
   readonly applied: number;
   readonly log: {
@@ -116,6 +119,7 @@ export function clusterDocument(
     isTooSmall: log.isHalted,
     featureLevel: status.level,
     quorum: status.quorum,
+    toleratedFailures: toleratedFailures({ cluster, groups }),
     commit: status.commitIndex,
     applied: status.appliedIndex,
     log: {

@@ -3,7 +3,7 @@
  * (partition/data). These commands change no data, and are not in the log. A shard has one export at a time.
  */
 import { lastInteger, readInteger } from "../command/arguments";
-import { argData, firstArg, nextArg, now } from "../command/context";
+import { argc, argData, clock, firstArg, nextArg, now } from "../command/context";
 import { error, outOfMemory } from "../command/errors";
 import { EXPORT_LOST } from "../generated/texts";
 import { hashOf } from "../index/hash";
@@ -23,6 +23,7 @@ import {
   addChanged, changedKeys, changedQueue, currentExport, EXPORT_SIZE, exportedBins, scannedQueue, stopFollowing,
   unchainOldest,
 } from "./follow";
+import { isDueInPass, RANKS } from "./heat";
 import { clearKeys, dropOldestKey, KeyQueue, oldestKey, pushKey, QueuedKey, queuedName } from "./key-queue";
 import { cursorDatabase, listBins, listed, LISTED_ALL, listedItem, skipEmpty } from "./list";
 import {
@@ -33,7 +34,7 @@ import {
 /** Segments of the index that one step scans. Each has several hundred keys. */
 const SEGMENTS_PER_STEP: u32 = 4;
 
-/** `_begin-export id bins`: `bins` has a byte for each bin, 1 or 0. Replaces any earlier export. */
+/** `_begin-export id bins [hottest-first]`: `bins` has a byte for each bin, 1 or 0. Replaces any earlier export. */
 export function beginExportCommand(): void {
   if (!readInteger(firstArg)) return;
   endExport();
@@ -46,6 +47,8 @@ export function beginExportCommand(): void {
   memory.fill(s.binExport, 0, EXPORT_SIZE);
   memory.copy(exportedBins(), argData(nextArg(firstArg)), BINS);
   currentExport().id = <u32>lastInteger();
+  currentExport().passes = argc > 2 ? RANKS : 1;
+  currentExport().since = clock;
   currentExport().cursor = skipEmpty(exportedBins(), 0);
   s.followsChanges |= FOLLOWED_BY_EXPORT;
   ok();
@@ -75,8 +78,8 @@ function endExport(): void {
 }
 
 /**
- * `_export id`: replies with records, their weight, the number of keys returned so far, the number of keys that are
- * known to be left, and EXPORT_... Changed keys come only in steps after the one that reports EXPORT_SCANNED.
+ * `_export id [cut]`: replies with records, their weight, the number of keys returned so far, the number of keys that
+ * are known to be left, and EXPORT_... Changed keys come only in steps after the one that reports EXPORT_SCANNED.
  */
 export function exportCommand(): void {
   if (!readInteger(firstArg)) return;
@@ -86,6 +89,7 @@ export function exportCommand(): void {
   }
   sweepTags();
   const queue = hasScanned() ? changedQueue() : scannedQueue();
+  if (argc > 1) currentExport().isCut = true;
   const first = oldestKey(queue);
   if (!openBuffer(first == null ? 0 : first.keyBytes)) {
     outOfMemory();
@@ -110,14 +114,18 @@ export function exportCommand(): void {
   integer((hasScanned() ? EXPORT_SCANNED : 0) | (isInRecord() ? EXPORT_IN_RECORD : 0));
 }
 
+function hasUnlisted(): bool {
+  return currentExport().cursor != LISTED_ALL && !currentExport().isCut;
+}
+
 function hasScanned(): bool {
   const e = currentExport();
-  if (e.cursor == LISTED_ALL && oldestKey(scannedQueue()) == null && !hasLongValue()) e.hasScanned = true;
+  if (!hasUnlisted() && oldestKey(scannedQueue()) == null && !hasLongValue()) e.hasScanned = true;
   return e.hasScanned;
 }
 
 function mayScan(): bool {
-  return currentExport().cursor != LISTED_ALL && oldestKey(scannedQueue()) == null && hasRoomFor(0);
+  return hasUnlisted() && oldestKey(scannedQueue()) == null && hasRoomFor(0);
 }
 
 function scanSegment(): void {
@@ -125,10 +133,12 @@ function scanSegment(): void {
   const logical = cursorDatabase(e.cursor);
   e.cursor = listBins(exportedBins(), e.cursor);
   for (let i: u32 = 0; i < listed; i++) {
+    if (e.passes != 1 && !isDueInPass(listedItem(i), e.pass, e.since)) continue;
     const key = keyOf(listedItem(i));
     const keyBytes = keyLength(listedItem(i));
     if (pushKey(scannedQueue(), logical, key, keyBytes, hashOf(key, keyBytes)) == null) stopFollowing();
   }
+  if (e.cursor == LISTED_ALL && ++e.pass < e.passes) e.cursor = skipEmpty(exportedBins(), 0);
 }
 
 function writeQueued(queue: KeyQueue): void {

@@ -26,6 +26,13 @@ export class Export {
   keys: u32;
   /** Every key that the scan has found has been returned. */
   hasScanned: bool;
+  /** The scan ends where it is. The keys that it has not returned are left behind. */
+  isCut: bool;
+  /** With RANKS passes, each returns the keys of one rank (heat.ts). Otherwise there is one. */
+  passes: u8;
+  pass: u8;
+  /** The access clock at the start. */
+  since: u32;
 }
 
 const QUEUES: u32 = (<u32>offsetof<Export>() + 7) & ~7;
@@ -70,7 +77,7 @@ export function followChange(item: usize): void {
   // changes by the sweep after an earlier invalidation, which its target may have missed.
   if (stateOfBin(bin) == BIN_SEALED && !isInvalidated(item)) return;
   const hash = hashOf(keyOf(item), keyLength(item));
-  const isAheadOfScan = ((<u64>logical << 32) | <u32>hash) >= currentExport().cursor;
+  const isAheadOfScan = currentExport().pass == 0 && ((<u64>logical << 32) | <u32>hash) >= currentExport().cursor;
   if (!isAheadOfScan) addChanged(logical, keyOf(item), keyLength(item), hash);
 }
 

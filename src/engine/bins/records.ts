@@ -30,6 +30,7 @@ import { encodedBytes, shiftLease } from "../tags/encoded";
 import { marksWithTags } from "../tags/tag-set";
 import { cloneVersion, releaseVersion, versionSize } from "../value/any-version";
 import { bulkOfBlob } from "../wire/resp";
+import { describeHeat } from "./heat";
 
 /** A buffer is full at this many bytes, or at this weight. */
 const BUFFER_BYTES: u32 = 64 * 1024;
@@ -100,6 +101,7 @@ function writeHead(record: usize, logical: u32, key: usize, keyBytes: u32, item:
 
 function describeItem(record: usize, item: usize): void {
   store<u8>(record, TYPE_STRING, SNAPSHOT_TYPE);
+  describeHeat(record, item);
   if (expiryOrNone(item) != NO_EXPIRY) store<i64>(record, max<i64>(expiryOrNone(item) - ahead, 1), SNAPSHOT_EXPIRY);
   if (typeOf(item) != TYPE_STRING) {
     addFlag(record, SNAPSHOT_PAYLOAD);

@@ -230,6 +230,16 @@ export function moveEntry(item: usize): void {
   enqueue(item, flags & MAIN, flags & COUNT_MASK, weight);
 }
 
+/** Gives a key from another group its uses and its queue there. As new keys, a move's would push each other out. */
+export function restoreHeat(item: usize, heat: u32): void {
+  const flags = flagsOf(item);
+  setFlags(item, (flags & ~COUNT_MASK) | (heat & COUNT_MASK));
+  if (!isQueued(flags) || (heat & ~flags & MAIN) == 0) return;
+  const weight = weightOfItem(item);
+  dequeue(item, weight);
+  enqueue(item, MAIN, heat & COUNT_MASK, weight);
+}
+
 /** Bounds stale entries: when there are too many, each push first checks the two oldest entries. */
 function trim(queue: Fifo): void {
   if (queue.length < 2 * queue.live + STALE_MIN) return;

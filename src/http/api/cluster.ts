@@ -92,6 +92,7 @@ const ClusterDocument = z
       mismatch: z.string().openapi({ description: 'Where nodes have been found to differ; empty if nowhere.' }),
     }),
     pending: z.object({ entries: z.number(), bytes: z.number() }),
+    toleratedFailures: z.number().openapi({ description: 'Further nodes that may fail.' }),
     elections: z.number(),
     hasReadLease: z.boolean(),
     nodes: z.array(Node),

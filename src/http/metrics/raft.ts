@@ -2,6 +2,7 @@
 
 import { clusterDocument } from '../../coordinator/topology/document.js';
 import type { ClusterParts } from '../../coordinator/topology/parts.js';
+import { toleratedFailures } from '../../coordinator/topology/tolerance.js';
 import type { Histogram, MetricsText } from './text.js';
 
 const WRITE_DURATION: Histogram = {
@@ -16,6 +17,7 @@ export function addRaft(text: MetricsText, server: ClusterParts): void {
   if (server.cluster.isEnabled) {
     const help = 'Times that this node has seen a cluster without disks forget keys';
     text.add('counter', 'ringshard_cluster_forgotten_total', help, server.groups.standing.forgotten);
+    text.add('gauge', 'ringshard_cluster_tolerated_failures', 'Further nodes that may fail', toleratedFailures(server));
   }
   const document = clusterDocument(server);
   if (document === undefined) return;

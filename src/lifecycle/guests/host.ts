@@ -5,7 +5,6 @@
 import type { User } from '../../acceptor/acl/user.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Config } from '../../config/index.js';
-import { GOSSIP_MS } from '../../coordinator/partition/gossip.js';
 import type { GuestSummary, Guests } from '../../coordinator/partition/guests.js';
 import { seatOf } from '../../coordinator/partition/membership/join-protocol.js';
 import { memoryLimitOf } from '../../coordinator/partition/plan/memory.js';
@@ -18,6 +17,7 @@ import {
   liveGroups,
 } from '../../coordinator/partition/protocol/map.js';
 import { isGuest } from '../../rings/messages/guest-address.js';
+import { GOSSIP_MS } from '../../rings/messages/trouble.js';
 import { collectGarbage } from '../../shards/wasm/collect-garbage.js';
 import { type Place, readPlace, writePlace } from '../place/place-file.js';
 import { peersOf, provesLeft } from '../place/watch.js';

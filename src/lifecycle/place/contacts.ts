@@ -26,6 +26,7 @@ export interface Setback {
   readonly kind: 'absent' | 'silent' | 'waiting' | 'refused';
   readonly address: HostPort;
   readonly reason: string;
+  readonly isClosed?: boolean;
 }
 
 export function setback(kind: Setback['kind'], address: HostPort, reason: string): Setback {
@@ -55,11 +56,11 @@ export async function contactAll(config: Config, { host, port }: HostPort): Prom
 
 export function setbackOf({ tlsCluster }: Config, address: HostPort, error: NodeJS.ErrnoException): Setback {
   const { code = '', message } = error;
-  if (ABSENT.includes(code)) return setback('absent', address, code);
+  if (ABSENT.includes(code)) return { ...setback('absent', address, code), isClosed: code === 'ECONNREFUSED' };
   if (SILENT.includes(code) || message === 'no answer') return setback('silent', address, 'no answer');
   if (/^(NOAUTH|WRONGPASS) /.test(message))
     return setback('refused', address, 'the password is wrong or missing: set requirepass or masterauth as there');
-  if (isRefusal(error)) return setback('refused', address, message);
+  if (isRefusal(error)) return setback('refused', address, message.replace(/^ERR /, ''));
   const hint = tlsCluster ? 'is it a TLS port, with the same CA?' : 'if it is a TLS port, set tls-cluster yes';
   return setback('waiting', address, `${code || message.trim()} (${hint})`);
 }

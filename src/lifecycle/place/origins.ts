@@ -1,4 +1,5 @@
 /** Compares this node's origin with those at the addresses in `join` (partition/membership/seniority.ts). */
+import { OTHER_SECRET } from '../../config/cluster-secret.js';
 import { parseJoin, parsePeers } from '../../config/peers.js';
 import { type Origin, parseOrigin } from '../../coordinator/partition/membership/seniority.js';
 import { liveGroups, residentsOf } from '../../coordinator/partition/protocol/map.js';
@@ -11,7 +12,6 @@ import type { Place } from './place-file.js';
 
 /** One address is asked in this time, however long the list is. */
 const PAUSE_MS = 1000;
-const ANSWER_MS = 2000;
 /** A node of this cluster is not asked again for this long. */
 const TRUST_MS = 30_000;
 
@@ -20,6 +20,8 @@ export class OriginWatch {
   readonly #place: () => Place | undefined;
   /** By their text, the addresses that are not due, and until when. */
   readonly #trusted = new Map<string, number>();
+  /** By entry of `join`, its addresses at the last lookup that has found any. */
+  readonly #found = new Map<string, readonly HostPort[]>();
   /** The addresses that remain in the current pass. */
   #due: HostPort[] = [];
   #dueAt = 0;
@@ -32,10 +34,10 @@ export class OriginWatch {
   }
 
   /** A node without a quorum has no map, but its place names its group. */
-  #describe(): Omit<Origin, 'foundedAt' | 'older'> {
+  #describe(): Omit<Origin, 'foundedAt' | 'older' | 'join'> {
     const { groups, config, cluster } = this.#server;
     const { peers = '', cluster: id = '' } = this.#place() ?? {};
-    const { nodeId, join } = config.current;
+    const { nodeId, join, clusterName } = config.current;
     const residents = groups.map === undefined ? [] : liveGroups(groups.map).flatMap(residentsOf);
     const members = residents.map(({ name, peerAddress }) => ({ id: name, address: peerAddress }));
     const nodes = [...members, ...(peers === '' ? [] : parsePeers(peers))];
@@ -44,10 +46,20 @@ export class OriginWatch {
     const isAlive = !groups.membership.hasLeft && groups.standing.incarnation?.hasLease !== false;
     return {
       cluster: isAlive ? id : '',
-      join,
+      name: nodeId,
+      clusterName,
+      listed: [...new Set(this.#listed(join))],
       address: { host: own.host, port: config.current.tlsCluster ? own.tlsPort : own.port },
       nodes: [...new Set(nodes.map(({ id: name, address }) => `${name}=${hostAddressOf(address)}`))],
     };
+  }
+
+  /** A name that has no address yet counts, but matches no other cluster's. */
+  #listed(join: string): string[] {
+    const unknown = (entry: string): string => `${entry} of ${this.#server.runId}`;
+    return parseJoin(join)
+      .map(hostPortText)
+      .flatMap((entry) => this.#found.get(entry)?.map(hostPortText) ?? unknown(entry));
   }
 
   /** Called periodically. */
@@ -76,6 +88,7 @@ export class OriginWatch {
         .filter(isDue)
         .map(async (entry) => {
           const addresses = (await addressesOf(entry.host).catch(() => [])).map((host) => ({ ...entry, host }));
+          if (addresses.length !== 0) this.#found.set(hostPortText(entry), addresses);
           // Spares the lookups of a name.
           if (addresses.length !== 0 && !addresses.some(isDue)) this.#trust(entry);
           return addresses.filter(isDue);
@@ -92,9 +105,13 @@ export class OriginWatch {
     const { config, groups } = this.#server;
     const { origin } = groups.seniority;
     const found = origin.cluster === '' ? undefined : await contact(config.current, address, false);
-    if (found === undefined || 'kind' in found) return;
+    if (found === undefined) return;
+    if ('kind' in found) {
+      if (found.reason.endsWith(OTHER_SECRET)) groups.seniority.hear(undefined, address);
+      return;
+    }
     const reply = await found.link
-      .call(['GROUP', 'ORIGIN', JSON.stringify(origin)], { timeoutMs: ANSWER_MS })
+      .call(['GROUP', 'ORIGIN', JSON.stringify(origin)], { timeoutMs: groups.links.times.answerMs })
       .finally(() => found.link.close());
     const other = parseOrigin(String(reply));
     if (this.#isClosed) return;

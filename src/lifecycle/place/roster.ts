@@ -8,7 +8,7 @@ import { leaseClock } from '../../base/system/suspends.js';
 import { parseJoin } from '../../config/peers.js';
 import type { Link } from '../../coordinator/partition/links/link.js';
 import type { Incarnation } from '../../coordinator/partition/roster/incarnation.js';
-import { Keeper, type KeeperEvent, LEASE_ROUNDS } from '../../coordinator/partition/roster/keeper.js';
+import { Keeper, type KeeperEvent, LIST_ROUNDS, type Listed } from '../../coordinator/partition/roster/keeper.js';
 import {
   type Holdings,
   parseRosterMessage,
@@ -18,14 +18,11 @@ import {
   type RosterRequest,
 } from '../../coordinator/partition/roster/roster.js';
 import { type HostPort, hostPortText } from '../../rings/messages/client-address.js';
-import { PATIENCE_MS } from '../../rings/messages/trouble.js';
+import { LEASE_ROUNDS } from '../../rings/messages/trouble.js';
 import type { ServerParts } from '../wiring/index.js';
 import { type Contact, contact, type Setback, setback, setbackOf } from './contacts.js';
 import { addressesOf, clientPortOf, defaultName, reachableHost } from './identity.js';
 
-const ROUND_TICKS = 5;
-/** The names in `join` are looked up this often, and in every round without a lease. */
-const LOOKUP_ROUNDS = 20;
 const POLL_MS = 20;
 /** Waiting is logged after this many rounds without a lease, and again after the second number. */
 const QUIET_ROUNDS = 2 * LEASE_ROUNDS;
@@ -45,7 +42,8 @@ export class RosterService {
   readonly #timer: NodeJS.Timeout;
   readonly #links = new Map<string, Promise<Contact | Setback>>();
   /** By entry of `join`, its addresses when they were last found. */
-  readonly #listed: HostPort[][];
+  readonly #found = new Map<string, Listed[]>();
+  #listed: readonly Listed[] = [];
   #isLookingUp = false;
   #isClosed = false;
   #roundsWithoutLease = 0;
@@ -62,15 +60,16 @@ export class RosterService {
     const shared = { 'cluster-name': clusterName, 'cluster-tick': `${clusterTick}`, databases: `${databases}` };
     this.#server = server;
     this.#options = options;
-    this.#listed = parseJoin(current.join).map((entry) => [entry]);
+    const { liveness, times } = server.groups.links;
     let own: { readonly local: string | undefined; readonly address: HostPort } | undefined;
     const describe = () => {
       if (own === undefined || own.local !== this.local) own = { local: this.local, address: this.#addressAt(port) };
       return { name, address: own.address, options: shared, replicas };
     };
     this.#keeper = new Keeper({
-      roundMs: ROUND_TICKS * clusterTick,
-      patienceMs: PATIENCE_MS,
+      liveness,
+      roundMs: times.roundMs,
+      patienceMs: times.patienceMs,
       replaceAfterMs: () => current.replaceAfter * 1000,
       now: monotonic,
       leaseClock,
@@ -78,12 +77,13 @@ export class RosterService {
       describe,
       holdings: (incarnation) => this.#holdings(incarnation),
       map: () => (server.groups.standing.incarnation === this.#keeper.incarnation ? server.groups.map : undefined),
-      listed: () => [...new Map(this.#listed.flat().map((address) => [hostPortText(address), address])).values()],
+      listed: () => this.#listed,
       call: (address, request) => this.#call(address, request),
       notify: (event) => this.#notify(event),
     });
     server.groups.standing.keeper = this.#keeper;
-    this.#timer = setInterval(() => this.#round(), ROUND_TICKS * clusterTick).unref();
+    this.#timer = setInterval(() => this.#round(), times.roundMs).unref();
+    server.config.on('join', () => queueMicrotask(() => void this.#lookUp()));
     void this.#lookUp();
   }
 
@@ -115,9 +115,8 @@ export class RosterService {
   }
 
   get #refusal(): string | undefined {
-    const outcomes = this.#listed.flat().map((address) => this.#keeper.contacts.outcomeAt(address));
-    return outcomes.find((outcome): outcome is Setback => typeof outcome === 'object' && outcome.kind === 'refused')
-      ?.reason;
+    const failures = this.#listed.map((address) => this.#keeper.contacts.failureAt(address));
+    return failures.find((failure) => failure?.kind === 'refused')?.reason;
   }
 
   #holdings(incarnation: Incarnation): Holdings {
@@ -141,7 +140,7 @@ export class RosterService {
     if (hasLease && this.#roundsWithoutLease >= QUIET_ROUNDS) this.#server.log.notice('This node has a lease');
     this.#roundsWithoutLease = hasLease ? 0 : this.#roundsWithoutLease + 1;
     if (this.#roundsWithoutLease % REPEAT_ROUNDS === QUIET_ROUNDS) this.#explainWait();
-    if (!hasLease || keeper.contacts.round % LOOKUP_ROUNDS === 0) void this.#lookUp();
+    if (!hasLease || keeper.contacts.round % LIST_ROUNDS === 0) void this.#lookUp();
     keeper.round();
   }
 
@@ -150,12 +149,20 @@ export class RosterService {
     if (this.#isLookingUp) return;
     this.#isLookingUp = true;
     const entries = parseJoin(this.#server.config.current.join);
+    const update = (): void => {
+      this.#listed = entries.flatMap((entry) => this.#found.get(hostPortText(entry)) ?? entry);
+    };
+    update();
     await Promise.allSettled(
-      entries.map(async ({ host, port }, i) => {
+      entries.map(async ({ host, port }) => {
         const found = await addressesOf(host);
         const ipv4 = found.filter((address) => !address.includes(':'));
         // A node with two addresses would count twice.
-        this.#listed[i] = (ipv4.length !== 0 ? ipv4 : found).map((one) => ({ host: one, port }));
+        this.#found.set(
+          hostPortText({ host, port }),
+          (ipv4.length !== 0 ? ipv4 : found).map((one) => ({ host: one, port, entry: host })),
+        );
+        update();
       }),
     );
     this.#isLookingUp = false;
@@ -166,7 +173,7 @@ export class RosterService {
     const link = await this.#linkTo(address);
     if ('kind' in link) return link;
     try {
-      const timeoutMs = LEASE_ROUNDS * ROUND_TICKS * current.clusterTick;
+      const timeoutMs = LEASE_ROUNDS * this.#server.groups.links.times.roundMs;
       return parseRosterMessage(String(await link.call(['GROUP', 'ROSTER', JSON.stringify(request)], { timeoutMs })));
     } catch (error) {
       if (!(error instanceof ReplyError)) return setbackOf(current, address, error as Error);
@@ -215,12 +222,14 @@ export class RosterService {
     this.#options.onEnded();
   }
 
-  #changed({ members, lost, size }: Roster, before: Roster | undefined): void {
+  #changed(roster: Roster, before: Roster | undefined): void {
+    const { members, lost, size } = roster;
     const { log, groups, tracking } = this.#server;
     const { listed } = this.#keeper;
     log.notice('the roster has changed', {
       nodes: members.map(({ name }) => name).join(' '),
-      quorum: majorityOf(size),
+      quorum: quorumOf(roster),
+      size,
     });
     const given = before === undefined ? [] : lost.slice(before.lost.length);
     groups.standing.forgotten += given.length;
@@ -246,7 +255,7 @@ export class RosterService {
     if (groups.membership.isDrained) return;
     const { incarnation, contacts, nodes } = this.#keeper;
     const { roster } = incarnation;
-    const [needed, all] = roster === undefined ? [majorityOf(nodes), nodes] : [quorumOf(roster), roster.size];
+    const [needed, all] = roster === undefined ? [majorityOf(nodes), nodes] : [incarnation.quorum, roster.size];
     const { reports } = contacts;
     const isWaitedFor = roster === undefined && reports.some(({ cluster }) => cluster !== '');
     const reason = isWaitedFor

@@ -10,6 +10,7 @@ import {
   type JoinRequest,
 } from '../../coordinator/partition/membership/join-protocol.js';
 import { DEFAULT_REPLICAS } from '../../coordinator/partition/protocol/map.js';
+import type { ClusterParts } from '../../coordinator/topology/parts.js';
 import { type HostPort, hostPortOf, hostPortText } from '../../rings/messages/client-address.js';
 import { type Contact, contact, contactAll, type Setback, setback, setbackOf } from './contacts.js';
 import { clientPortOf, defaultName, isOwnHost, peerPortOf, reachableHost } from './identity.js';
@@ -19,23 +20,26 @@ const RETRY_MS = 250;
 /** A leader admits one node at a time. */
 const ANSWER_MS = 30_000;
 const REFERRALS_MAX = 4;
-/** Before it founds a cluster, a node waits this long for silent addresses, and for the others behind a shared name. */
-const SILENCE_MS = 10_000;
+/** Before it founds a cluster, a node waits this long for the others behind a shared name. */
 const SHARED_NAME_MS = 3000;
 /** Nodes that start together wait for each other briefly, which is not worth a line. */
 const QUIET_MS = 3000;
 const REPEAT_LINE_MS = 60_000;
 
-type Parts = Environment & Lifecycle;
+type Parts = Environment & Lifecycle & Pick<ClusterParts, 'groups'>;
 type Unplaced = Extract<JoinReply, { type: 'unplaced' }> & Pick<Contact, 'address' | 'local'>;
 /** What one round has found at the addresses of one entry, other than a place. */
 type Findings = (Setback | Unplaced)[];
 
 /**
  * The nodes that have answered without a place, and all that the entries lead to. The absent ones may have a cluster. A
- * name with addresses of both families counts as many nodes as it has of one.
+ * name with addresses of both families counts as many nodes as it has of one. The nodes that have asked this one count too,
+ * since a load balancer in the list leads to none of them yet.
  */
-function attendanceOf(found: readonly Findings[]): { readonly answering: number; readonly listed: number } {
+function attendanceOf(
+  found: readonly Findings[],
+  asking: readonly string[],
+): { readonly answering: number; readonly listed: number } {
   const runsOf = (findings: Findings): number =>
     new Set(findings.flatMap((one) => ('type' in one ? one.run : []))).size;
   const absent = found.flatMap((findings) => {
@@ -44,7 +48,8 @@ function attendanceOf(found: readonly Findings[]): { readonly answering: number;
     const silent = all.filter((one) => 'kind' in one).map(({ address }) => hostPortText(address));
     return silent.slice(0, Math.max(0, all.length - runsOf(findings)));
   });
-  const answering = runsOf(found.flat());
+  const isFound = (name: string): boolean => found.flat().some((one) => 'type' in one && one.name === name);
+  const answering = runsOf(found.flat()) + asking.filter((name) => !isFound(name)).length;
   return { answering, listed: answering + new Set(absent).size };
 }
 
@@ -79,9 +84,12 @@ export class Search {
       const setbacks = found.flat().filter((one) => 'kind' in one);
       const waiting = setbacks.find(({ kind }) => kind === 'waiting');
       const refusal = setbacks.find(({ kind }) => kind === 'refused');
-      if (refusal !== undefined && waiting === undefined) throw new Error(`can't join ${refusal.reason}`);
+      // A stranger may have got the address of a node that is yet to start.
+      const hasCompany = found.flat().some((one) => 'type' in one && one.name !== this.name);
+      if (refusal !== undefined && waiting === undefined && !hasCompany)
+        throw new Error(`can't join ${refusal.reason}`);
       const self = this.#founderIn(found, elapsed() - since);
-      const { answering, listed } = attendanceOf(found);
+      const { answering, listed } = attendanceOf(found, this.#asking);
       if (self !== undefined && answering >= majorityOf(listed)) return this.found(this.name, self.local);
       const absence =
         self === undefined
@@ -100,7 +108,8 @@ export class Search {
     const found = await this.#askAll([contacts]);
     if (!Array.isArray(found)) return { ...found, members: [...found.members, ...addresses] };
     const refusal = found.flat().find((one): one is Setback => 'kind' in one && one.kind === 'refused');
-    if (refusal !== undefined) throw new Error(`can't join ${refusal.reason}`);
+    const mayWait = found.flat().some((one) => 'kind' in one && one.kind === 'waiting');
+    if (refusal !== undefined && !mayWait) throw new Error(`can't join ${refusal.reason}`);
     await this.#pause();
     return undefined;
   }
@@ -117,6 +126,13 @@ export class Search {
       this.#say(`This node waits until the name ${host} leads to this machine`, 'if this lasts, check its DNS record');
       await this.#pause();
     }
+  }
+
+  get #asking(): string[] {
+    const { groups, elapsed } = this.#server;
+    return [...groups.membership.applicants].flatMap(([name, at]) =>
+      elapsed() - at < groups.links.times.downMs ? name : [],
+    );
   }
 
   get #replicas(): number {
@@ -193,10 +209,12 @@ export class Search {
 
   /** This node as it has found itself at the first entry, if it is to found the cluster. */
   #founderIn(found: readonly Findings[], waitedMs: number): Unplaced | undefined {
-    const { config, runId } = this.#server;
+    const { config, runId, groups } = this.#server;
     if (config.current.join === '' || this.#former?.cluster) return undefined;
     const isNoMember = (one: Findings[number]): boolean =>
-      'kind' in one ? one.kind === 'absent' || (one.kind === 'silent' && waitedMs > SILENCE_MS) : !one.knowsCluster;
+      'kind' in one
+        ? one.kind === 'absent' || (one.kind === 'silent' && waitedMs > groups.links.times.patienceMs)
+        : !one.knowsCluster;
     const first = (found[0] ?? []).filter((one) => 'type' in one);
     const others = first.filter(({ run }) => run !== runId);
     const isFirst = others.length === 0 || (waitedMs > SHARED_NAME_MS && others.every(({ name }) => name > this.name));
@@ -220,6 +238,7 @@ export class Search {
       clusterName,
       databases,
       storage: current.clusterStorage,
+      join: current.join,
       zone: current.availabilityZone,
       cluster: this.#former?.cluster ?? '',
       secret,

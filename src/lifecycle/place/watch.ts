@@ -24,7 +24,6 @@ import { OriginWatch } from './origins.js';
 import { type Place, writePlace } from './place-file.js';
 
 const REVIEW_MS = 250;
-const ANSWER_MS = 2000;
 /** Longer than the pause between the entries of an idle leader. */
 const QUIET_MS = 2500;
 
@@ -83,6 +82,8 @@ export class PlaceWatch {
     const { map, state } = groups;
     const { isRecovered = false, status } = replication() ?? {};
     const { older } = groups.seniority;
+    // A node that hands over looks like a drained one, but is expected back.
+    if (groups.membership.isStopping) return;
     try {
       if (this.#place !== undefined && older.length !== (this.#place.older?.length ?? 0))
         await this.#store({ ...this.#place, older });
@@ -153,7 +154,7 @@ export class PlaceWatch {
     const address = addresses[this.#asked++ % addresses.length];
     if (address === undefined) return undefined;
     try {
-      const options = { purpose: 'place', timeoutMs: ANSWER_MS };
+      const options = { purpose: 'place', isPrompt: true };
       const reply = await this.#server.groups.links.callAddress(address, ['GROUP', 'GOSSIP', ''], options);
       const { map }: News = JSON.parse(String(reply));
       return { map: map && checkMap(map) };

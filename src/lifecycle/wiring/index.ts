@@ -113,6 +113,7 @@ export function wire(options: WiringOptions): Wiring {
       if (environment.isFrozen()) environment.waitTime();
       databaseLimits.review();
       groups.standing.checkLease();
+      routing.incoming.checkStall();
     },
     onBroken: (connection, error, isTooLarge) => {
       parts.stats.noteError(error);

@@ -202,7 +202,13 @@ export interface LogLine {
   readonly isRemoval?: boolean;
 }
 
+/** This node was replaced as the leader. Its proposals wait for `DeposalStep` (propose/deposal.ts). */
+interface Deposed {
+  readonly type: 'deposed';
+}
+
 export type FromConsensus =
+  | Deposed
   | Published
   | QuestionNews
   | Refused

@@ -13,7 +13,7 @@
  *
  *   LOG_BATCHES   sections: u32 shard | u32 bytes | batches (engine/layout/batch.ts) with BATCH_LOGGED and a place
  *   LOG_LOCAL     a change that needs several shards: see local-change.ts
- *   LOG_TICK      no payload: only advances the time
+ *   LOG_TICK      no payload: only advances the time. With an origin, it takes the place of a withdrawn proposal
  *   LOG_GENESIS   a cluster's first entry: see genesis.ts
  *   LOG_COMPARE   u8 0: prepare for a digest of the state; 1: compute the digest as of this entry
  *   LOG_LEVEL     u8 the feature level from this entry on (commands/levels.ts); never lowers it

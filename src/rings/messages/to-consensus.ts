@@ -189,7 +189,14 @@ interface StopRequest {
   readonly goesOn: boolean;
 }
 
+/** Answers `Deposed`: fails all pending proposals, any number of times, and then lets later ones pass. */
+export interface DeposalStep {
+  readonly type: 'deposal';
+  readonly step: 'withdraw' | 'resume';
+}
+
 export type ToConsensus =
+  | DeposalStep
   | NewTls
   | NewSecrets
   | GuestChannel

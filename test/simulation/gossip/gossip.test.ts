@@ -3,7 +3,7 @@ import { setImmediate as drained } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { ReplyError } from '../../../src/acceptor/clients/in-process/reply-parser.js';
 import { ZONES_LEVEL } from '../../../src/config/commands/levels.js';
-import { GOSSIP_MS, Gossip } from '../../../src/coordinator/partition/gossip.js';
+import { Gossip } from '../../../src/coordinator/partition/gossip.js';
 import {
   type ClusterMap,
   findGroup,
@@ -15,6 +15,7 @@ import {
 } from '../../../src/coordinator/partition/protocol/map.js';
 import { checkMap } from '../../../src/coordinator/partition/protocol/parse.js';
 import { NOWHERE } from '../../../src/rings/messages/client-address.js';
+import { failureTimes, GOSSIP_MS } from '../../../src/rings/messages/trouble.js';
 import { Random } from '../../support/random.js';
 import { SEED } from '../../support/seed.js';
 import { Timeline } from '../timeline.js';
@@ -82,6 +83,9 @@ class Node {
     const { timeline, random } = world;
     const travel = () => new Promise<void>((resolve) => timeline.after(random.between(1, 20), resolve));
     const links = {
+      times: failureTimes({ clusterTick: 50, clusterWriteTimeout: 5000 }),
+      addressOf: ({ name }) => name,
+      liveness: { hasAnswered: (name: string) => !(world.nodes.get(name) as Node).isDead },
       nodesOf: (group: string) => (findGroup(this.map, group) as Group).nodes.slice(0, 1),
       callNode: async ({ name }, words: string[]) => {
         const other = world.nodes.get(name) as Node;

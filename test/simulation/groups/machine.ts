@@ -1,6 +1,7 @@
 /** A replica's state machine: the real group state, and a model of the engine with keys that hold numbers. */
 
 import { applyChange, type Change } from '../../../src/coordinator/partition/protocol/changes.js';
+import { checkInvariants } from '../../../src/coordinator/partition/protocol/invariants.js';
 import type { BinExport } from '../../../src/coordinator/partition/protocol/ports.js';
 import { binStates, type GroupState } from '../../../src/coordinator/partition/protocol/state.js';
 import { BIN_ABSENT, BIN_OWNED, BIN_SEALED } from '../../../src/engine/layout/bins.js';
@@ -52,6 +53,7 @@ export class Machine {
     if (change.type === 'refuse' && this.#world.canary === 'target-forgets-its-refusal') return undefined;
     const next = applyChange(this.state, change);
     if (typeof next === 'string') return next;
+    checkInvariants(this.state, next, change);
     this.state = next;
     this.#bins = binStates(next);
     return undefined;
@@ -93,6 +95,7 @@ export class Machine {
         return changed.size;
       },
       keys: 0,
+      cut: () => void unread.splice(0),
       close: () => void this.#followers.delete(note),
     };
   }

@@ -10,6 +10,7 @@ import { Driver } from '../../../src/consensus/driver.js';
 import { Duties } from '../../../src/consensus/group/duties.js';
 import { type DiskLog, openLog } from '../../../src/consensus/log/disk-log.js';
 import type { LogError } from '../../../src/consensus/log/log-error.js';
+import { FORWARD_LEASE, FORWARD_OFFER } from '../../../src/consensus/propose/forward-leases.js';
 import type { Message } from '../../../src/consensus/raft/message.js';
 import { RaftNode } from '../../../src/consensus/raft/node.js';
 import { RAFT_DEFAULTS } from '../../../src/consensus/raft/options.js';
@@ -56,6 +57,8 @@ export interface GroupOptions {
 interface Proposal {
   readonly by: string;
   outcome: 'open' | 'done' | 'not done' | 'unknown';
+  /** How many proposals there were when it got its error. It must take effect before all later ones, or never. */
+  failedAt?: number;
 }
 
 /** Records the lease and freshness deadlines in simulation time. */
@@ -114,6 +117,8 @@ export class DriverGroup {
   readonly #nodes: Node[];
   readonly #ids: string[];
   readonly proposals: Proposal[] = [];
+  /** By node, how long its proposals take to reach the leader, if not as long as other messages. */
+  readonly forwardDelays = new Map<string, number>();
   #packets: Packet[] = [];
   #calls: (() => void)[] = [];
   /** Pending answers from the simulated main threads. */
@@ -219,7 +224,8 @@ export class DriverGroup {
         shards: [],
         rerouter: { *route() {} },
         transport,
-        post: (message) => main.take(message) || this.#take(node, message),
+        post: (message) =>
+          main.take(message) || (message.type === 'deposed' ? this.#resume(driver) : this.#take(node, message)),
         monotonic: () => this.#now,
         now: () => this.#now,
         clock: new SteadyClock({ monotonic: () => this.#now, system: () => this.#now, publish: () => {} }),
@@ -284,6 +290,7 @@ export class DriverGroup {
     return {
       ...ALONE,
       takesChunksAhead: () => true,
+      hasForwardLeases: (other) => other !== id,
       hasFasterPeer: id === 'n0' && this.#options.slowTick === 'known',
       send: (messages) => {
         for (const message of messages) {
@@ -296,12 +303,14 @@ export class DriverGroup {
         }
       },
       forward: (to, data) => {
-        this.#send(id, to, (node) => node.driver.takeForwarded(id, data));
+        this.#send(id, to, (node) => node.driver.takeForwarded(id, data), this.forwardDelays.get(id));
         return true;
       },
       control: (to, value, payload = new Uint8Array(0)) => {
         this.#send(id, to, ({ driver, duties }) => {
-          if (!driver.compaction.control(id, value, payload)) duties.take(id, value);
+          if (value.kind === FORWARD_OFFER) driver.takeOffer(value);
+          else if (value.kind === FORWARD_LEASE) driver.forwardLeases.take(id, value);
+          else if (!driver.compaction.control(id, value, payload)) duties.take(id, value);
         });
         return true;
       },
@@ -362,6 +371,7 @@ export class DriverGroup {
     } else if (message.type === 'refused') {
       const proposal = this.proposals[numberOf(message.data)] as Proposal;
       proposal.outcome = message.error.startsWith('UNKNOWNOUTCOME') ? 'unknown' : 'not done';
+      proposal.failedAt = this.proposals.length;
     } else if (message.type === 'genesis') {
       if (node.hasGenesis) throw new Error(`${node.id}: the log begins twice`);
       node.hasGenesis = true;
@@ -373,6 +383,13 @@ export class DriverGroup {
     } else if (message.type === 'fatal') {
       throw new Error(`${node.id} has given up: ${message.reason}`);
     }
+  }
+
+  #resume(driver: Driver): void {
+    this.#calls.push(() => {
+      if (this.#random.chance(0.5)) driver.takeDeposal({ type: 'deposal', step: 'withdraw' });
+      driver.takeDeposal({ type: 'deposal', step: 'resume' });
+    });
   }
 
   /** Simulates the main thread finishing a local change or the genesis entry. */
@@ -559,8 +576,11 @@ export class DriverGroup {
       if (at >= 0) throw new Error(`${id} has made ${made[at]} at ${at}, another one ${longest[at]}`);
     }
     const last = new Map<string, number>();
+    let newest = -1;
     for (const number of longest) {
-      const { by } = this.proposals[number] as Proposal;
+      const { by, failedAt = Number.POSITIVE_INFINITY } = this.proposals[number] as Proposal;
+      if (newest >= failedAt) throw new Error(`${number} of ${by} has failed, and then overtaken ${newest}`);
+      newest = Math.max(newest, number);
       if (number < (last.get(by) ?? -1)) throw new Error(`${number} of ${by} was made after ${last.get(by)}`);
       last.set(by, number);
     }

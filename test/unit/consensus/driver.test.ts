@@ -73,6 +73,35 @@ function lives(options: Omit<LifeOptions, 'seed'>): { done: number } & Omit<Driv
   return sum;
 }
 
+/** The first node's proposals are held up for longer than their timeout. With `isCutOff`, it cannot tell the leader. */
+function delayProposals(isCutOff: boolean, change: GroupOptions['change'] = () => {}): number {
+  let failed = 0;
+  for (let seed = 1; seed <= SEEDS + 4; seed++) {
+    const group = new DriverGroup({ seed, nodes: 3, change });
+    for (let step = 0; step < 1500; step++) {
+      if (step % 5 === 0) group.propose();
+      if (step === 400) group.forwardDelays.set('n0', 6000);
+      if (isCutOff && (step === 450 || step === 990)) group.cut('n0');
+      group.step();
+    }
+    group.forwardDelays.clear();
+    group.settle(1500);
+    failed += group.proposals.filter(({ outcome }) => outcome === 'unknown').length;
+  }
+  return failed;
+}
+
+describe.each([false, true])('a write that has failed, on a node that is cut off: %s', (isCutOff) => {
+  it('overtakes no later one', { timeout: LIMIT_MS }, () => {
+    expect(delayProposals(isCutOff)).toBeGreaterThan(SEEDS);
+  });
+
+  it('canary: does if the leader takes it without a lease', { timeout: LIMIT_MS }, () => {
+    const change = ({ forwardLeases }: Driver) => void Object.assign(forwardLeases, { admits: () => true });
+    expect(() => delayProposals(isCutOff, change)).toThrow('overtaken');
+  });
+});
+
 describe('a driver', () => {
   it('keeps acknowledged writes on a single node', { timeout: LIMIT_MS }, () => {
     const { done, starts, outages } = lives({ nodes: 1 });

@@ -144,6 +144,10 @@ export class Admission {
     });
   }
 
+  get lags(): boolean {
+    return this.#lags;
+  }
+
   get isIdle(): boolean {
     return this.#waiters === 0;
   }

@@ -65,8 +65,8 @@ export const INTERNAL: readonly InternalSpec[] = [
   /** A partitioned cluster's bins (engine/bins): their states, keys that arrive or leave, and their memory. */
   { name: '_bins', arity: 4 },
   { name: '_import', arity: 4, keys: [1, 1], write: true },
-  { name: '_begin-export', arity: 3 },
-  { name: '_export', arity: 2 },
+  { name: '_begin-export', arity: -3 },
+  { name: '_export', arity: -2 },
   { name: '_end-export', arity: 2 },
   { name: '_tombstones', arity: 3 },
   { name: '_weigh', arity: 2 },

@@ -54,14 +54,18 @@ function readFilters(context: CommandContext<Parts>): readonly Filter[] {
   limitOptions(words);
   const filters: Filter[] = [];
   let choosesSelf = false;
+  let choosesOne = false;
   for (let i = 0; i < words.length; i += 2) {
     const name = (words[i] as string).toLowerCase();
     const value = words[i + 1];
     const filter = ownValue(FILTERS, name);
     if (filter === undefined || value === undefined) throw SYNTAX_ERROR;
     choosesSelf ||= name === 'skipme';
+    choosesOne ||= name === 'id' || name === 'addr';
     filters.push(filter(value, context));
   }
+  // A link has the requests of another node's clients, or the cluster's own.
+  if (!choosesOne) filters.push((client) => !client.isLink);
   return choosesSelf ? filters : [...filters, (client) => client !== context.client];
 }
 

@@ -4,6 +4,7 @@ import type { Environment } from '../../../acceptor/environment.js';
 import { isDiskless } from '../../../config/index.js';
 import { binsOf, liveGroups } from '../../partition/protocol/map.js';
 import type { ClusterParts } from '../../topology/parts.js';
+import { toleratedFailures } from '../../topology/tolerance.js';
 import type { Fields, Section } from './section.js';
 
 function groupFields({ groups: { map, state, guests }, config }: ClusterParts & Environment): Fields {
@@ -37,6 +38,7 @@ export const CLUSTER: Section<ClusterParts & Environment> = {
   isDefault: true,
   fields: (parts) => ({
     cluster_enabled: parts.cluster.isShown ? 1 : 0,
+    ...(parts.cluster.isEnabled && { cluster_tolerated_failures: toleratedFailures(parts) }),
     ...storageFields(parts),
     ...groupFields(parts),
   }),

@@ -24,7 +24,7 @@ import { GROUP_SEARCH_HANDLERS } from '../search/groups.js';
 import type { ShardParts } from '../search/shards.js';
 import { waiting } from './everywhere/helpers.js';
 import { EVERYWHERE_HANDLERS } from './everywhere/parts-of-groups.js';
-import { LINK_HANDLERS } from './link.js';
+import { LINK_HANDLERS, refuseStranger } from './link.js';
 import { MAP_HANDLERS } from './map.js';
 import { MOVE_HANDLERS } from './moves.js';
 import { ROSTER_HANDLERS } from './roster.js';
@@ -42,8 +42,10 @@ async function join({ server, words }: Context): Promise<Answer> {
   return new Verbatim(JSON.stringify(await server.groups.membership.join(parseJoinRequest(words[0] as string))));
 }
 
-function origin({ server: { groups }, words }: Context): Answer {
-  const other = parseOrigin(words[0] as string);
+function origin(context: Context): Answer {
+  refuseStranger(context);
+  const { groups } = context.server;
+  const other = parseOrigin(context.words[0] as string);
   if (other.address.port !== 0) groups.seniority.hear(other, other.address);
   return new Verbatim(JSON.stringify(groups.seniority.origin));
 }

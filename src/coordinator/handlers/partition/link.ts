@@ -1,4 +1,4 @@
-/** The receiving end of links: their login, GROUP ENTER group, and GROUP LINK cluster [protocol database hops [user rule...]]. */
+/** The receiving end of links: their login, GROUP ENTER, UNLINK, and LINK cluster [protocol database hops [user rule...]]. */
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../../acceptor/clients/handler.js';
@@ -8,10 +8,11 @@ import type { Environment } from '../../../acceptor/environment.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import { LOADING } from '../../../acceptor/scheduling/gate.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
-import { provenKey, secretsOf } from '../../../config/cluster-secret.js';
+import { OTHER_SECRET, provenKey, secretsOf } from '../../../config/cluster-secret.js';
 import { PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY, PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
 import { CONN_MEMCACHED, CONN_RESTRICTED } from '../../../engine/layout/connection.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
+import { unlinkAt } from '../../partition/links/outcomes.js';
 import { parseCount, parseGroupId } from '../../partition/protocol/parse.js';
 import { HOPS_MAX } from '../../partition/routing/routing.js';
 import { whyLoading } from '../../topology/document.js';
@@ -23,6 +24,8 @@ type Context = CommandContext<Parts>;
 const CHALLENGE_BYTES = 16;
 /** By connection, the challenge that it may answer once. */
 const challenges = new WeakMap<object, string>();
+/** The connections that have answered theirs. */
+const proven = new WeakSet<object>();
 
 /**
  * AUTH as NODE_USER. An empty password asks for a challenge, and the next proves the `cluster-secret` for that. Returns
@@ -42,6 +45,7 @@ export function logInNode(
     return next;
   }
   if (challenge === undefined || provenKey(keys, ['link', challenge], proofs) === undefined) return undefined;
+  proven.add(connection);
   server.access.admitNode(connection);
   return OK;
 }
@@ -53,9 +57,29 @@ async function link(context: Context): Promise<Answer> {
   if (words[0] !== '' && words[0] !== own)
     throw new Error(own === undefined ? 'this node is in no partitioned cluster' : 'this node is in another cluster');
   if (words.length > 1) await beginRelay(context);
-  client.isLink = true;
+  server.clients.markLink(client);
+  // A relay has the requests of clients. Any other link is the cluster's own.
+  server.acceptor.exempt(client.connection, words.length === 1);
   server.redirects.apply(client);
-  return OK;
+  return words[0] === '' ? OK : `OK ${server.routing.incoming.add(client)}`;
+}
+
+/** With a group and a node, the request is passed on to that member. */
+async function unlink({ server: { routing, groups, config }, words }: Context): Promise<Answer> {
+  const [ticket = '', group, name] = words;
+  if (group === undefined) {
+    await routing.incoming.end(ticket);
+    return OK;
+  }
+  const node = groups.links.nodesOf(parseGroupId(group)).find((one) => one.name === name);
+  if (node !== undefined && (await unlinkAt(config.current, groups.links.addressOf(node), [ticket])) === 'ended')
+    return OK;
+  throw new Error('that node does not answer');
+}
+
+/** Throws unless the sender has proved the secret, where one is needed. A password may be another cluster's too. */
+export function refuseStranger({ server, connection }: CommandContext<Environment>): void {
+  if (secretsOf(server.config.current).isRequired && !proven.has(connection)) throw new Error(OTHER_SECRET);
 }
 
 /** From now on the connection has the requests of another node's clients, in their protocol. */
@@ -94,4 +118,4 @@ async function enter({ server: { groups }, connection, words, isQueued }: Contex
   return new Failure(`NOGUEST this node has no guest of group ${group}`);
 }
 
-export const LINK_HANDLERS: Handlers<Parts> = { 'group|enter': enter, 'group|link': link };
+export const LINK_HANDLERS: Handlers<Parts> = { 'group|enter': enter, 'group|link': link, 'group|unlink': unlink };

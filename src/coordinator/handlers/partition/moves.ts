@@ -33,6 +33,7 @@ async function cancel({ server: { groups }, words: [word = ''] }: Context): Prom
 function begin({ server, words }: Context): Promise<Answer> {
   const [, , epoch = '', ...bins] = words;
   if (server.groups.standing.isLost(moveOf(words).from)) throw new Error('the source is given up');
+  if (server.groups.membership.isStopping) throw new Error('this node stops');
   return server.groups.moves.importer.begin({ ...moveOf(words), epoch: parseCount(epoch), bins: parseBins(bins) });
 }
 

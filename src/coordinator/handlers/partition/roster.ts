@@ -7,11 +7,15 @@ import { NOT_JOINED } from '../../partition/membership/join-protocol.js';
 import { parseGroupId } from '../../partition/protocol/parse.js';
 import { parseRosterMessage } from '../../partition/roster/roster.js';
 import type { ClusterParts } from '../../topology/parts.js';
+import { refuseStranger } from './link.js';
 
 type Parts = ClusterParts & Environment;
 type Context = CommandContext<Parts>;
 
-function roster({ server: { groups, config, replication }, words }: Context): Answer {
+function roster(context: Context): Answer {
+  refuseStranger(context);
+  const { server, words } = context;
+  const { groups, config, replication } = server;
   const { keeper } = groups.standing;
   if (keeper !== undefined) return new Verbatim(JSON.stringify(keeper.answer(parseRosterMessage(words[0] as string))));
   const node = config.current.nodeId === '' ? 'it' : `node ${config.current.nodeId}`;

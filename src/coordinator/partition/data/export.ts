@@ -50,6 +50,7 @@ export class ShardExports implements BinExport {
   readonly #id: number;
   /** The shard whose turn it is comes first. */
   readonly #sources: Source[];
+  #isCut = false;
 
   private constructor(parts: DataParts, id: number, shards: readonly number[]) {
     this.#parts = parts;
@@ -58,11 +59,18 @@ export class ShardExports implements BinExport {
   }
 
   /** `id` must differ from those of this node's earlier exports. */
-  static async begin(parts: DataParts, id: number, bins: readonly number[]): Promise<ShardExports> {
+  static async begin(
+    parts: DataParts,
+    id: number,
+    bins: readonly number[],
+    hottestFirst = false,
+  ): Promise<ShardExports> {
     const shards = shardsOf(parts, bins);
     const exports = new ShardExports(parts, id, shards);
     try {
-      await Promise.all(shards.map((shard) => callShard(parts, shard, BEGIN, [id, tableOf(bins)])));
+      await Promise.all(
+        shards.map((shard) => callShard(parts, shard, BEGIN, [id, tableOf(bins), ...(hottestFirst ? [1] : [])])),
+      );
     } catch (error) {
       exports.close();
       throw error;
@@ -102,8 +110,10 @@ export class ShardExports implements BinExport {
 
   async #scan(chunk: Chunk): Promise<void> {
     while (!this.hasScanned && !isFull(chunk)) {
-      if (isScanning(this.#sources[0] as Source)) await this.#step(chunk);
-      else this.#rotate();
+      const source = this.#sources[0] as Source;
+      if (isScanning(source)) await this.#step(chunk);
+      // The shards take turns, so that the hot keys of all come first.
+      if ((source.flags & EXPORT_IN_RECORD) === 0) this.#rotate();
     }
   }
 
@@ -128,12 +138,16 @@ export class ShardExports implements BinExport {
   async #step(chunk: Chunk): Promise<void> {
     const source = this.#sources[0] as Source;
     const force = !isScanning(source) && chunk.bytes < CHUNK_BYTES / 4 && this.#changedOn(source) <= SHORT_STEP_KEYS;
-    const reply = await callShard(this.#parts, source.shard, STEP, [this.#id], { force });
+    const reply = await callShard(this.#parts, source.shard, STEP, this.#isCut ? [this.#id, 1] : [this.#id], { force });
     const [records, weight, keys, left, flags] = reply as StepReply;
     Object.assign(source, { keys, left, flags });
     chunk.records.push(records);
     chunk.bytes += records.length;
     chunk.weight += weight;
+  }
+
+  cut(): void {
+    this.#isCut = true;
   }
 
   close(): void {

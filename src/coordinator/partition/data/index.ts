@@ -2,7 +2,9 @@
 
 import { setTimeout as after } from 'node:timers/promises';
 import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
+import type { Environment } from '../../../acceptor/environment.js';
 import { commandId } from '../../../config/commands/table.js';
+import { policyOf } from '../../../config/index.js';
 import { BIN_ABSENT, BIN_IMPORTING } from '../../../engine/layout/bins.js';
 import type { BinData } from '../bin-data.js';
 import { CHUNK_BYTES, CHUNK_WEIGHT, callShard, type DataParts, shardsOf, tableOf } from './calls.js';
@@ -41,12 +43,28 @@ async function purge(parts: DataParts, loader: Loader, bins: readonly number[], 
   if (chunk.keys !== 0) await send();
 }
 
+/** A group evicts if its policies may take this part of its keys. */
+const EVICTABLE_PART = 0.9;
+
+function evictsMost({ config: { current }, ports }: DataParts & Pick<Environment, 'config'>): boolean {
+  let [keys, evictable] = [0, 0];
+  for (let database = 0; database < current.databases; database++) {
+    const policy = policyOf(current, database);
+    for (const { exports } of ports.map(({ engine }) => engine)) {
+      keys += exports.keysIn(database) >>> 0;
+      if (policy !== 'noeviction')
+        evictable += exports[policy.startsWith('allkeys') ? 'keysIn' : 'volatileKeysIn'](database) >>> 0;
+    }
+  }
+  return keys === 0 ? policyOf(current, 0) !== 'noeviction' : evictable >= EVICTABLE_PART * keys;
+}
+
 const SET_STATES = commandId('_bins');
 const NO_STATES = new Uint8Array(0);
 
 const isHidden = (state: number | undefined): boolean => state === BIN_ABSENT || state === BIN_IMPORTING;
 
-export function makeBinData(parts: DataParts & Pick<TrackingParts, 'tracking'>): BinData {
+export function makeBinData(parts: DataParts & Pick<TrackingParts & Environment, 'tracking' | 'config'>): BinData {
   const { acceptor, ports, tracking } = parts;
   const loader = new Loader(parts);
   const census = new Census(parts);
@@ -62,13 +80,14 @@ export function makeBinData(parts: DataParts & Pick<TrackingParts, 'tracking'>):
       // This node will not hear of changes to the keys that have left.
       if (hasLostBins) tracking.invalidateAll();
     },
-    export: (bins) => ShardExports.begin(parts, ++exports, bins),
+    export: (bins, hottestFirst) => ShardExports.begin(parts, ++exports, bins, hottestFirst),
     hasRoomFor: (bytes) => loader.hasRoomFor(bytes),
     async load(token, chunk) {
       if (token === 0) throw new Error('no import has the token 0');
       await loader.load(token, chunk);
     },
     purge: (bins, token) => purge(parts, loader, bins, token),
+    evicts: () => evictsMost(parts),
     sizes: () => census.sizes(),
   };
 }

@@ -1,5 +1,6 @@
 /** Proposes the records of chunks as `_import` frames (engine/bins/frames.ts, import.ts), in the order of the calls. */
 
+import { setTimeout as after } from 'node:timers/promises';
 import type { DeferredBatch } from '../../../acceptor/connection/exchange.js';
 import type { InternalResult } from '../../../acceptor/internal/internal-result.js';
 import type { Replication } from '../../../acceptor/replication/replication.js';
@@ -25,6 +26,7 @@ const EMPTY = new Uint8Array(0);
 const GROWTH_FACTOR = 8;
 /** Admission counts memory for each element. Hardly any takes fewer bytes of a payload than this. */
 const ELEMENT_BYTES = 8;
+const LAG_POLL_MS = 1;
 const MALFORMED = 'the chunk is malformed';
 const FULL = 'OOM the group has no memory for more keys';
 
@@ -57,6 +59,11 @@ export class Loader {
     const log = this.#parts.replication();
     if (log === undefined) throw new Error('this server keeps no log');
     return log;
+  }
+
+  get #lags(): boolean {
+    this.#log.evictor.check();
+    return this.#log.admission.lags;
   }
 
   /** Drops the pieces of any import but this one. */
@@ -107,6 +114,8 @@ export class Loader {
 
   async #propose(token: number, chunk: Uint8Array, replies: Replies): Promise<void> {
     const { internal } = this.#parts;
+    // Like clients, a move waits for eviction. Garbage, whose token is 0, only frees memory.
+    while (token !== 0 && this.#lags) await after(LAG_POLL_MS);
     for (const step of this.#route(token, chunk)) {
       if (Buffer.isBuffer(step)) {
         const whole = this.#addPiece(token, step);

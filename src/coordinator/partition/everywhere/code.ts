@@ -6,7 +6,7 @@ import { binsOf, type GroupId, liveGroups } from '../protocol/map.js';
 import { type Everywhere, failureOfGroup } from './everywhere.js';
 
 /** A large library takes long to compile. */
-const OPTIONS = { purpose: 'code', timeoutMs: 30_000 };
+const OPTIONS = { purpose: 'code', timeoutMs: 30_000, writes: true };
 
 /** Sends a change to all other groups. Throws a Failure if one that has bins did not make it. */
 export async function changeOthers(groups: Groups, all: Everywhere, words: readonly Word[]): Promise<void> {

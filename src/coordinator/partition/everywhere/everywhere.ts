@@ -77,7 +77,7 @@ export class Everywhere {
   async ask(group: GroupId, database: number, request: Request): Promise<Part> {
     // An invalidation may be repeated, like a read.
     const isWrite = request[0].startsWith('flush');
-    const remote = () => this.#askRemote(group, database, request);
+    const remote = () => this.#askRemote(group, database, request, isWrite || request[0].startsWith('cache.'));
     try {
       const { state, isDeparting } = this.#parts.groups;
       if (group === state?.id && !isDeparting) return await this.answer(database, request);
@@ -90,9 +90,9 @@ export class Everywhere {
     }
   }
 
-  async #askRemote(group: GroupId, database: number, request: Request): Promise<Part> {
+  async #askRemote(group: GroupId, database: number, request: Request, writes: boolean): Promise<Part> {
     const [purpose] = request;
-    const options = { purpose, wantsBytes: true, timeoutMs: purpose === 'keys' ? KEYS_MS : this.timeoutMs };
+    const options = { purpose, writes, wantsBytes: true, timeoutMs: purpose === 'keys' ? KEYS_MS : this.timeoutMs };
     const answer = await this.#parts.groups.links.callGroup(group, ['GROUP', 'PART', database, ...request], options);
     const [coverage, shards, reply] = answer as [Buffer, number, Reply];
     return { reply, coverage: JSON.parse(String(coverage)), shards };

@@ -24,13 +24,18 @@ const isOwn = ({ groups }: Parts, group: GroupId): boolean => group === groups.s
 async function call(parts: Parts, group: GroupId, name: string, args: Source = []): Promise<Reply> {
   const { groups, everywhere } = parts;
   const request = [name, ...args.map(bytesOf)] as const;
-  const options = { purpose: 'indexes', wantsBytes: true, timeoutMs: everywhere.timeoutMs };
+  const options = {
+    purpose: 'indexes',
+    writes: name !== 'ft._definitions',
+    wantsBytes: true,
+    timeoutMs: everywhere.timeoutMs,
+  };
   try {
     return await (isOwn(parts, group)
       ? everywhere.own.call(0, request)
       : groups.links.callGroup(group, request, options));
   } catch (error) {
-    throw failureOfGroup(group, error, name !== 'ft._definitions');
+    throw failureOfGroup(group, error, options.writes);
   }
 }
 

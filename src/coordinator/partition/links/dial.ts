@@ -1,25 +1,43 @@
 /** Opens a connection to another node's client port and logs in. */
 import { once } from 'node:events';
 import { connect, type OnReadOpts, type Socket } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
 import { type Reply, ReplyError, ReplyParser } from '../../../acceptor/clients/in-process/reply-parser.js';
 import { RequestWriter, type Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import { readNodeTls } from '../../../acceptor/tls/settings.js';
 import { HAS_ONREAD } from '../../../base/system/runtime.js';
-import { NODE_USER, prove, secretsOf } from '../../../config/cluster-secret.js';
+import { NODE_USER, OTHER_SECRET, prove, secretsOf } from '../../../config/cluster-secret.js';
 import type { Config } from '../../../config/index.js';
 import { bytesOfText } from '../../../config/text/byte-text.js';
 import type { HostPort } from '../../../rings/messages/client-address.js';
+import { failureTimes } from '../../../rings/messages/trouble.js';
 
 /** A node's client port, and the group of the guest that is wanted there, if one is. */
 export interface LinkAddress extends HostPort {
   readonly guest?: string | undefined;
 }
 
-const HANDSHAKE_MS = 2000;
+/** The `lib-name` of a relay whose node routes a blocked command again when its keys have moved. */
+export const RELAY_LIBRARY = 'ringshard-relay';
+
 const KEEP_ALIVE_MS = 5000;
 const READ_BYTES = 64 * 1024;
 /** For all sockets that lend their data. A new buffer for each read causes full garbage collections under load. */
 let readBuffer: Buffer | undefined;
+
+/** By socket: the one below its TLS, and the other node's name for the link. */
+const dialed = new WeakMap<Socket, { readonly tcp: Socket; readonly ticket: string }>();
+
+/** '' from an earlier release, and for a link to any cluster. */
+export function ticketOf(socket: Socket): string {
+  return dialed.get(socket)?.ticket ?? '';
+}
+
+/** Ends a link with a reset. After an ordinary close, the kernel would go on sending its requests for minutes. */
+export function abort(socket: Socket): void {
+  if (socket.writable) dialed.get(socket)?.tcp.resetAndDestroy?.();
+  socket.destroy();
+}
 
 export class NoAnswer extends Error {
   /** The connection was accepted, so a process has the port. */
@@ -53,17 +71,21 @@ export async function dial(
   cluster: string,
   options: DialOptions = {},
 ): Promise<Socket> {
-  const { keys } = secretsOf(config);
+  const { keys, isRequired } = secretsOf(config);
   const byPassword = (): Promise<Socket> => open(config, address, cluster, options, async () => passwordOf(config));
   if (keys.length === 0) return byPassword();
+  let hasSecret = false;
   const bySecret: Login = async (socket) => {
     const challenge = String(await greet(socket, [['AUTH', NODE_USER, '']]));
+    hasSecret = true;
     return [['AUTH', NODE_USER, prove(keys, ['link', challenge])]];
   };
-  // The other node may have an earlier release, or no secret yet.
-  return open(config, address, cluster, options, bySecret).catch((error: Error) =>
-    error.message.startsWith('WRONGPASS ') ? byPassword() : Promise.reject(error),
-  );
+  return open(config, address, cluster, options, bySecret).catch((error: Error) => {
+    if (!error.message.startsWith('WRONGPASS ')) throw error;
+    // A common password does not make one cluster. But a member may have an earlier release, or no secret yet.
+    if (cluster === '' && (hasSecret || isRequired)) throw new Error(`ERR ${OTHER_SECRET}`);
+    return byPassword();
+  });
 }
 
 async function open(
@@ -73,14 +95,12 @@ async function open(
   { settings = [], lendsData = false, signal }: DialOptions,
   logIn: Login,
 ): Promise<Socket> {
-  const target = {
-    host,
-    port,
-    ...(lendsData && HAS_ONREAD && { onread: lentReads((bytes) => socket.emit('data', bytes)) }),
-  };
-  const socket: Socket = config.tlsCluster ? await connectSecurely(config, target) : connect(target);
+  const reads = lendsData && HAS_ONREAD ? { onread: lentReads((bytes) => socket.emit('data', bytes)) } : {};
+  const secure = config.tlsCluster ? await securing(config) : undefined;
+  const tcp = connect({ host, port, ...(secure === undefined && reads) });
+  const socket: Socket = secure?.({ socket: tcp, host, ...reads }) ?? tcp;
   const giveUp = (): void => void socket.destroy(new NoAnswer(!socket.connecting));
-  const timer = setTimeout(giveUp, HANDSHAKE_MS);
+  const timer = setTimeout(giveUp, failureTimes(config).answerMs);
   signal?.addEventListener('abort', giveUp);
   socket.on('error', () => {});
   try {
@@ -88,7 +108,9 @@ async function open(
     socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
     const [login, link] = [await logIn(socket), ['GROUP', 'LINK', cluster, ...settings]];
     if (guest !== undefined) await greet(socket, [...login, ['GROUP', 'ENTER', guest]]);
-    await greet(socket, guest === undefined ? [...login, link] : [link]);
+    const last = settings.length === 0 ? [link] : [['CLIENT', 'SETINFO', 'LIB-NAME', RELAY_LIBRARY], link];
+    const [, ticket = ''] = String(await greet(socket, guest === undefined ? [...login, ...last] : last)).split(' ');
+    dialed.set(socket, { tcp, ticket });
     return socket;
   } catch (error) {
     socket.destroy();
@@ -115,9 +137,10 @@ function lentReads(onData: (bytes: Buffer) => void): OnReadOpts {
 }
 
 /** As between peers, the certificate must be from the configured CA, and its names are not checked. */
-async function connectSecurely(config: Config, target: HostPort): Promise<Socket> {
+async function securing(config: Config): Promise<(options: ConnectionOptions) => Socket> {
   const tls = await import('node:tls');
-  return tls.connect({ ...readNodeTls(config), ...target, checkServerIdentity: () => undefined });
+  const secureContext = tls.createSecureContext(readNodeTls(config));
+  return (options) => tls.connect({ secureContext, ...options, checkServerIdentity: () => undefined });
 }
 
 function passwordOf({ masteruser, masterauth, requirepass }: Config): Word[][] {

@@ -2,7 +2,7 @@
 import type { Socket } from 'node:net';
 import { type Reply, ReplyError, ReplyParser } from '../../../acceptor/clients/in-process/reply-parser.js';
 import { RequestWriter, type Word } from '../../../acceptor/clients/in-process/request-writer.js';
-import { NoAnswer } from './dial.js';
+import { abort, NoAnswer, ticketOf } from './dial.js';
 
 export interface CallOptions {
   /** Without a reply by then, the link is closed. */
@@ -24,6 +24,7 @@ export class Link {
   readonly #socket: Socket;
   readonly #writer: RequestWriter;
   readonly #calls: Call[] = [];
+  #failure: Error | undefined;
 
   constructor(socket: Socket) {
     this.#socket = socket;
@@ -41,7 +42,7 @@ export class Link {
       }
     });
     socket.on('close', () => {
-      const error = socket.errored ?? new Error('the connection was closed');
+      const error = this.#failure ?? socket.errored ?? new Error('the connection was closed');
       while (this.#calls.length !== 0) this.#take()?.reject(error);
     });
     socket.unref();
@@ -49,6 +50,10 @@ export class Link {
 
   get isClosed(): boolean {
     return this.#socket.destroyed;
+  }
+
+  get ticket(): string {
+    return ticketOf(this.#socket);
   }
 
   get isWaiting(): boolean {
@@ -59,7 +64,7 @@ export class Link {
   call(words: readonly Word[], { timeoutMs = TIMEOUT_MS, wantsBytes = false }: CallOptions = {}): Promise<Reply> {
     if (this.isClosed) return Promise.reject(new Error('the connection was closed'));
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => this.#socket.destroy(new NoAnswer(true)), timeoutMs).unref();
+      const timer = setTimeout(() => this.giveUp(), timeoutMs).unref();
       this.#calls.push({ resolve, reject, timer, wantsBytes });
       this.#socket.cork();
       this.#writer.add(words);
@@ -78,6 +83,12 @@ export class Link {
     const call = this.#take();
     if (reply instanceof ReplyError) call?.reject(reply);
     else call?.resolve(reply);
+  }
+
+  /** Closes the link because its node does not answer. */
+  giveUp(): void {
+    this.#failure = new NoAnswer(true);
+    abort(this.#socket);
   }
 
   close(): void {

@@ -3,23 +3,33 @@ import type { Socket } from 'node:net';
 import { type Reply, ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import type { Environment } from '../../../acceptor/environment.js';
+import { LOADING } from '../../../acceptor/scheduling/gate.js';
+import { monotonic } from '../../../base/system/clocks.js';
 import { hostPortText } from '../../../rings/messages/client-address.js';
 import { guestGroupOf } from '../../../rings/messages/guest-address.js';
+import { type FailureTimes, failureTimes } from '../../../rings/messages/trouble.js';
+import { NOT_JOINED } from '../membership/join-protocol.js';
 import { type ClusterMap, findGroup, type Group, type GroupId, type GroupNode, liveGroups } from '../protocol/map.js';
-import { type DialOptions, dial, type LinkAddress, NoAnswer } from './dial.js';
+import { abort, type DialOptions, dial, type LinkAddress, NoAnswer } from './dial.js';
 import { type CallOptions, Link } from './link.js';
-import { addressKey, SilenceWatch, type Wait } from './silence.js';
+import { addressKey, Liveness } from './liveness.js';
+import { awaitOutcomes, type BrokenLink } from './outcomes.js';
+import { SilenceWatch, type Wait } from './silence.js';
 
-/** A node that has failed is tried last for this long. */
-const SUSPECT_MS = 5000;
-/** A node is silent if a probe takes this long, which is about as long as its group takes to replace it. */
-const SILENT_TICKS = 16;
+/** Reviews are further apart only on a node that is stalled or rests. */
+const STALL_MS = 300;
 
 /** No connection could be opened, so the request has not run. */
 export class Unreachable extends Error {}
 
 export interface LinkOptions extends CallOptions {
   readonly purpose: string;
+  /** A working node answers at once, so the wait counts as its silence. */
+  readonly isPrompt?: boolean;
+  /** The link outlasts a silence of its node for as long as that leads. */
+  readonly isPatient?: boolean;
+  /** Only for `callGroup`: it rejects when the request can no longer take effect (outcomes.ts). */
+  readonly writes?: boolean;
 }
 
 export class Links {
@@ -28,16 +38,14 @@ export class Links {
   readonly #isLost: (group: GroupId) => boolean;
   /** By purpose and address. */
   readonly #links = new Map<string, Promise<Link>>();
-  /** When each member last failed, by `addressKey`. A node's guest may fail while the node works. */
-  readonly #failedAt = new Map<string, number>();
+  readonly liveness = new Liveness(monotonic, STALL_MS);
+  /** The `addressKey`s with a probe under way. */
+  readonly #probed = new Set<string>();
   readonly #silence = new SilenceWatch({
-    leads: (address) => this.#leads(address),
-    probe: (address) =>
-      this.callAddress(address, ['PING'], { purpose: 'probe' }).then(
-        () => true,
-        (error) => error instanceof ReplyError,
-      ),
-    limitMs: () => SILENT_TICKS * this.#environment.config.current.clusterTick,
+    liveness: this.liveness,
+    leads: (address) => this.leads(address),
+    probe: (address) => this.#probe(address),
+    times: () => this.times,
   });
   /** A map's groups by the `addressKey` of their leaders. */
   #leaders: { readonly map?: ClusterMap | undefined; readonly groups: Map<string, GroupId> } = { groups: new Map() };
@@ -50,6 +58,10 @@ export class Links {
     this.#isLost = isLost;
   }
 
+  get times(): FailureTimes {
+    return failureTimes(this.#environment.config.current);
+  }
+
   /** The address at which nodes reach each other. */
   addressOf({ address, peerAddress }: GroupNode): LinkAddress {
     const port = this.#environment.config.current.tlsCluster ? address.tlsPort : address.port;
@@ -60,23 +72,51 @@ export class Links {
   nodesOf(id: GroupId): GroupNode[] {
     const map = this.#map();
     const group = map === undefined || this.#isLost(id) ? undefined : findGroup(map, id);
-    const since = this.#environment.elapsed() - SUSPECT_MS;
+    const { downMs } = this.times;
     const rank = (node: GroupNode): number =>
-      Math.max(this.#failedAt.get(addressKey(this.addressOf(node))) ?? since, since) -
-      Number(node.name === group?.leader);
+      Math.max(downMs - this.liveness.msSinceFailure(this.addressOf(node)), 0) - Number(node.name === group?.leader);
     // A new member has no address until its leader has met it.
     return (group?.nodes ?? []).filter((node) => this.addressOf(node).port !== 0).sort((a, b) => rank(a) - rank(b));
   }
 
-  noteFailure(node: GroupNode): void {
-    this.#failedAt.set(addressKey(this.addressOf(node)), this.#environment.elapsed());
+  /** Whether a request should not wait for this node. If so, the node is probed. */
+  hangs(node: GroupNode): boolean {
+    const hangs = this.liveness.hangs(this.addressOf(node), this.times.unreachableMs);
+    if (hangs) this.#probe(this.addressOf(node));
+    return hangs;
+  }
+
+  #probe(address: LinkAddress): void {
+    const key = addressKey(address);
+    if (this.#probed.has(key)) return;
+    this.#probed.add(key);
+    const options = { purpose: 'probe', isPrompt: true };
+    void Promise.allSettled([this.callAddress(address, ['PING'], options)]).then(() => this.#probed.delete(key));
+  }
+
+  /** A member that loads is alive, but serves nothing. */
+  #noteError(address: LinkAddress, error: Error): void {
+    const isLoading = error.message === LOADING;
+    const isAnswer = error instanceof ReplyError && error.message !== NOT_JOINED;
+    if (isLoading || !isAnswer) this.liveness.noteFailure(address, !(error instanceof NoAnswer));
+    if (isLoading || isAnswer) this.liveness.noteAnswer(address);
+  }
+
+  /** Resolves when the writes on a link are in a log, or never will be. */
+  awaitOutcomes(broken: BrokenLink): Promise<void> {
+    const ports = {
+      ...{ config: () => this.#environment.config.current, liveness: this.liveness, isLost: this.#isLost },
+      map: () => (this.#isClosed ? undefined : this.#map()),
+      addressOf: (node: GroupNode) => this.addressOf(node),
+    };
+    return awaitOutcomes(ports, broken);
   }
 
   /**
    * A new connection, logged in, for a caller that reads the replies itself. It is ended if its node goes silent
    * (silence.ts), for which `wait` says what it waits for. A relay has settings.
    */
-  async dial(address: LinkAddress, wait: () => Wait, options: DialOptions = {}): Promise<Socket> {
+  async dial(address: LinkAddress, wait: () => Wait, options: DialOptions, end = abort): Promise<Socket> {
     const { config, elapsed } = this.#environment;
     const began = elapsed();
     const silent = new AbortController();
@@ -91,19 +131,21 @@ export class Links {
         ...{ address, wait, isReplaceable: options.settings !== undefined, dialMs: elapsed() - began },
         bytesRead: () => socket.bytesRead,
         end: () => {
-          this.#failedAt.set(addressKey(address), elapsed());
-          socket.destroy(new NoAnswer(true));
+          this.liveness.noteFailure(address);
+          end(socket);
         },
       });
+      this.liveness.noteAnswer(address);
       return socket.once('close', closed);
     } catch (error) {
+      this.#noteError(address, error as Error);
       throw new Unreachable(`${hostPortText(address)}: ${(error as Error).message}`);
     } finally {
       opened();
     }
   }
 
-  #leads(address: LinkAddress): boolean {
+  leads(address: LinkAddress): boolean {
     const map = this.#map();
     if (map !== this.#leaders.map) {
       const keysOf = ({ id, nodes, leader }: Group): [string, GroupId][] =>
@@ -121,7 +163,21 @@ export class Links {
 
   /** Sends a request to one node of a group. Only a node that is unreachable or loading is passed over. */
   callGroup(id: GroupId, words: readonly Word[], options: LinkOptions): Promise<Reply> {
-    return this.#tryNodes(id, (node) => this.callNode(node, words, options));
+    return this.#tryNodes(id, (node) =>
+      options.writes === true ? this.#write(id, node, words, options) : this.callNode(node, words, options),
+    );
+  }
+
+  async #write(group: GroupId, node: GroupNode, words: readonly Word[], options: LinkOptions): Promise<Reply> {
+    const address = this.addressOf(node);
+    const link = await this.#linkTo(address, options);
+    const led = this.leads(address);
+    try {
+      return await this.#call(address, link, words, options);
+    } catch (error) {
+      if (!(error instanceof ReplyError)) await this.awaitOutcomes({ group, node, ticket: link.ticket, led });
+      throw error;
+    }
   }
 
   /** Like `callGroup`, but also returns the link, for requests that must reach one process in order or fail. */
@@ -136,6 +192,7 @@ export class Links {
     let last: Error = new Unreachable(`no node of group ${id} is known`);
     for (const node of this.nodesOf(id)) {
       try {
+        if (this.hangs(node)) throw new Unreachable(`${hostPortText(this.addressOf(node))}: no answer`);
         return await call(node);
       } catch (error) {
         if (!(error instanceof Unreachable) && (error as ReplyError).code !== 'LOADING') throw error;
@@ -145,29 +202,42 @@ export class Links {
     throw last;
   }
 
-  async callNode(node: GroupNode, words: readonly Word[], options: LinkOptions): Promise<Reply> {
+  callNode(node: GroupNode, words: readonly Word[], options: LinkOptions): Promise<Reply> {
+    return this.callAddress(this.addressOf(node), words, options);
+  }
+
+  async callAddress(address: LinkAddress, words: readonly Word[], options: LinkOptions): Promise<Reply> {
+    if (options.isPrompt === true) this.liveness.noteAsked(address);
+    const limit = options.isPrompt === true ? { timeoutMs: this.times.answerMs } : {};
+    return this.#call(address, await this.#linkTo(address, options), words, { ...limit, ...options });
+  }
+
+  async #call(address: LinkAddress, link: Link, words: readonly Word[], options: CallOptions): Promise<Reply> {
     try {
-      return await this.callAddress(this.addressOf(node), words, options);
+      const reply = await link.call(words, options);
+      this.liveness.noteAnswer(address);
+      return reply;
     } catch (error) {
-      if (!(error instanceof ReplyError)) this.noteFailure(node);
+      this.#noteError(address, error as Error);
       throw error;
     }
   }
 
-  async callAddress(address: LinkAddress, words: readonly Word[], options: LinkOptions): Promise<Reply> {
-    return (await this.#linkTo(address, options)).call(words, options);
-  }
-
-  #linkTo(address: LinkAddress, { purpose }: LinkOptions): Promise<Link> {
+  #linkTo(address: LinkAddress, { purpose, isPatient }: LinkOptions): Promise<Link> {
     const key = `${purpose} ${addressKey(address)}`;
-    return this.#links.get(key) ?? this.#open(key, address);
+    return this.#links.get(key) ?? this.#open(key, address, isPatient === true ? 'patient' : 'owed');
   }
 
-  #open(key: string, address: LinkAddress): Promise<Link> {
+  #open(key: string, address: LinkAddress, wait: Wait): Promise<Link> {
     if (this.#isClosed) return Promise.reject(new Unreachable('this node is stopping'));
     const forget = (): void => void this.#links.delete(key);
     let link: Link | undefined;
-    const opened = this.dial(address, () => (link?.isWaiting ? 'owed' : 'none')).then((socket) => {
+    const opened = this.dial(
+      address,
+      () => (link?.isWaiting ? wait : 'none'),
+      {},
+      () => link?.giveUp(),
+    ).then((socket) => {
       link = new Link(socket.once('close', forget));
       return link;
     });

@@ -1,16 +1,16 @@
 /**
- * Ends the connections to a node that has gone silent, once it leads no group. A machine without power closes nothing,
- * so requests would wait for their timeouts, long after another node has taken over. A node that has only handed over
- * still answers a probe, and keeps its connections: to end them would leave the outcome of their writes unknown.
+ * Ends the connections to a node that has gone silent: soon if it leads no group, and otherwise when a follower would give
+ * up too. A machine without power closes nothing, so requests would wait for their timeouts. A node that has only handed
+ * over still answers a probe, and keeps its connections: to end them would leave the outcome of their writes unknown.
  */
+import type { FailureTimes } from '../../../rings/messages/trouble.js';
 import type { LinkAddress } from './dial.js';
+import { addressKey, type Liveness } from './liveness.js';
 
-/** Time is counted in reviews, so a node that was stalled itself suspects nobody. */
-const REVIEW_MS = 100;
-/** A node is probed when a connection has waited for this many reviews. */
-const QUIET_REVIEWS = 2;
+/** A node is probed when a connection has waited for this long. */
+const QUIET_MS = 150;
 
-/** - owed: a reply is due. - patient: a request waits for a key. */
+/** - owed: a reply is due. - patient: a request waits for a key, or for as long as its node leads. */
 export type Wait = 'none' | 'owed' | 'patient';
 
 export interface Watched {
@@ -25,33 +25,22 @@ export interface Watched {
 }
 
 export interface SilencePorts {
+  readonly liveness: Liveness;
   readonly leads: (address: LinkAddress) => boolean;
-  /** Resolves to whether the node has answered. */
-  readonly probe: (address: LinkAddress) => Promise<boolean>;
-  /** A node is silent if a probe takes longer. */
-  readonly limitMs: () => number;
+  /** Asks the node, unless a probe is under way. The outcome goes to `liveness`. */
+  readonly probe: (address: LinkAddress) => void;
+  readonly times: () => Pick<FailureTimes, 'replacedMs' | 'unreachableMs'>;
 }
 
 interface Progress {
   bytesRead: number;
-  quietReviews: number;
-}
-
-/** A node that owes the answer to a probe. */
-interface Suspect {
-  reviews: number;
-  isProbing: boolean;
-}
-
-export function addressKey({ host, port, guest = '' }: LinkAddress): string {
-  return `${host} ${port} ${guest}`;
+  /** When it last had input, or nothing to wait for. */
+  at: number;
 }
 
 export class SilenceWatch {
   readonly #ports: SilencePorts;
   readonly #watched = new Map<Watched, Progress>();
-  /** By `addressKey`. */
-  #suspects = new Map<string, Suspect>();
 
   constructor(ports: SilencePorts) {
     this.#ports = ports;
@@ -60,55 +49,40 @@ export class SilenceWatch {
   /** Returns the function to call when the connection has closed. */
   add(watched: Watched): () => void {
     watched.isReplaceable ||= this.#ports.leads(watched.address);
-    this.#watched.set(watched, { bytesRead: 0, quietReviews: 0 });
+    this.#watched.set(watched, { bytesRead: 0, at: this.#ports.liveness.now() });
     return () => void this.#watched.delete(watched);
   }
 
-  /** Call every REVIEW_MS. */
+  /** Called periodically. */
   review(): void {
-    const suspects = new Map<string, Suspect>();
+    const { liveness, leads, probe, times } = this.#ports;
+    const now = liveness.now();
     for (const [watched, progress] of this.#watched) {
-      if (!this.#isQuiet(watched, progress)) continue;
-      const key = addressKey(watched.address);
-      const suspect = suspects.get(key) ?? this.#suspect(key, watched.address);
-      const limitMs = Math.max(this.#ports.limitMs(), 2 * watched.dialMs);
-      suspects.set(key, suspect);
-      if (suspect.reviews * REVIEW_MS >= limitMs && !this.#ports.leads(watched.address)) this.#endAll(key);
+      if (!this.#isWaiting(watched, progress)) progress.at = now;
+      if (!watched.isReplaceable || now - progress.at < QUIET_MS) continue;
+      const { address, dialMs } = watched;
+      probe(address);
+      const limitMs = Math.max(leads(address) ? times().unreachableMs : times().replacedMs, 2 * dialMs);
+      // The node's silence may date from a question of long ago.
+      if (Math.min(liveness.silentMs(address) ?? 0, now - progress.at) >= limitMs) this.#endAll(address);
     }
-    this.#suspects = suspects;
   }
 
-  #isQuiet(watched: Watched, progress: Progress): boolean {
+  #isWaiting(watched: Watched, progress: Progress): boolean {
     const wait = watched.wait();
-    if (wait === 'none') {
-      progress.quietReviews = 0;
-      return false;
-    }
+    if (wait === 'none') return false;
     const leads = this.#ports.leads(watched.address);
-    const bytesRead = watched.bytesRead();
-    const isWaiting = bytesRead === progress.bytesRead && !(leads && wait === 'patient');
+    const before = progress.bytesRead;
     watched.isReplaceable ||= leads;
-    progress.bytesRead = bytesRead;
-    progress.quietReviews = isWaiting ? progress.quietReviews + 1 : 0;
-    return watched.isReplaceable && progress.quietReviews >= QUIET_REVIEWS;
-  }
-
-  #suspect(key: string, address: LinkAddress): Suspect {
-    const suspect = this.#suspects.get(key) ?? { reviews: -1, isProbing: false };
-    suspect.reviews++;
-    if (suspect.isProbing) return suspect;
-    suspect.isProbing = true;
-    void this.#ports.probe(address).then((hasAnswered) => {
-      suspect.isProbing = false;
-      if (hasAnswered) suspect.reviews = -1;
-    });
-    return suspect;
+    progress.bytesRead = watched.bytesRead();
+    return progress.bytesRead === before && !(leads && wait === 'patient');
   }
 
   /** The idle connections go too, or their next requests would wait again. */
-  #endAll(key: string): void {
+  #endAll(address: LinkAddress): void {
+    const leads = this.#ports.leads(address);
     for (const watched of this.#watched.keys()) {
-      if (addressKey(watched.address) !== key) continue;
+      if (addressKey(watched.address) !== addressKey(address) || (leads && watched.wait() === 'patient')) continue;
       this.#watched.delete(watched);
       watched.end();
     }

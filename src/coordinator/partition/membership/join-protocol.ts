@@ -22,6 +22,8 @@ export interface JoinRequest {
   readonly storage?: string;
   /** The joining node's `availability-zone`. Earlier releases leave this out. */
   readonly zone?: string;
+  /** The joining node's `join`. Earlier releases leave this out. */
+  readonly join?: string;
   /** The cluster that it has been in, or ''. */
   readonly cluster: string;
   /** Set if it has a `cluster-secret`. This only catches a mistake early: each peer connection checks for itself. */

@@ -12,9 +12,8 @@ import { type GroupId, type GroupNode, groupIdOf } from '../protocol/map.js';
 import { NOT_JOINED } from './join-protocol.js';
 import type { MembershipParts, OwnGroup } from './own-group.js';
 
-const ANSWER_MS = 2000;
-/** Longer than another node takes to probe the members. */
-const CHECK_MS = 3 * ANSWER_MS;
+/** Another node gets the time of this many answers to probe the members. */
+const CHECK_ANSWERS = 3;
 
 /**
  * - log: it answers and has the group's log, or is loading it.
@@ -53,7 +52,10 @@ export async function assertOthersAgree({ links }: OwnGroup, view: View, { id }:
   await Promise.all(
     others.map((node) =>
       links
-        .callNode(node, ['GROUP', 'FORGET', id, 'CHECK'], { purpose: 'lost', timeoutMs: CHECK_MS })
+        .callNode(node, ['GROUP', 'FORGET', id, 'CHECK'], {
+          purpose: 'lost',
+          timeoutMs: CHECK_ANSWERS * links.times.answerMs,
+        })
         .catch((error) => {
           const text = error instanceof ReplyError ? error.message.replace(/^ERR /, '') : '';
           if (text.startsWith(notLost(id))) throw new Error(text);
@@ -71,7 +73,7 @@ async function probe(
   let link: Link | undefined;
   try {
     link = new Link(await dial(config.current, links.addressOf(node), ''));
-    const status = JSON.parse(String(await link.call(['RAFT', 'STATUS'], { timeoutMs: ANSWER_MS })));
+    const status = JSON.parse(String(await link.call(['RAFT', 'STATUS'], { timeoutMs: links.times.answerMs })));
     const hasLog = status.node === node.name && status.log.last > 0 && groupIdOf(status.clusterId || group) === group;
     return hasLog ? 'log' : 'empty';
   } catch (failure) {

@@ -2,9 +2,10 @@
 import { setTimeout as after } from 'node:timers/promises';
 import { ZONES_LEVEL } from '../../../config/commands/levels.js';
 import { coordinatorOf, type View } from '../plan/view.js';
-import { type ClusterMap, type GroupId, nextGeneration } from '../protocol/map.js';
+import { type ClusterMap, type GroupId, liveGroups, nextGeneration } from '../protocol/map.js';
 import { Balancing } from './balancing.js';
-import type { JoinReply, JoinRequest } from './join-protocol.js';
+import { HandOver } from './hand-over.js';
+import { type JoinReply, type JoinRequest, sharesSecret } from './join-protocol.js';
 import { Admission } from './joins.js';
 import { type DrainFlag, drain, type ForgetFlag, forget } from './operator.js';
 import { currentView, type MembershipParts, type OwnGroup } from './own-group.js';
@@ -17,6 +18,10 @@ const DISMISS_MS = 600;
 export class Membership {
   /** The answer to GROUP JOIN while this node has no place itself. */
   unplaced: JoinReply | undefined;
+  /** Meanwhile, when each new node with the same list has last asked, by its name. */
+  readonly applicants = new Map<string, number>();
+  /** This node has been told to stop. */
+  isStopping = false;
   /** This node's group has yet to become part of the cluster. */
   isBeginning = false;
   /** The cluster no longer has this node. */
@@ -44,7 +49,7 @@ export class Membership {
   /** Called periodically on a group's leader. */
   review(): void {
     const now = this.#parts.elapsed();
-    if (now < this.#reviewAt) return;
+    if (now < this.#reviewAt || this.isStopping) return;
     this.#reviewAt = now + REVIEW_MS;
     const view = currentView(this.#parts, this.#own);
     this.#upkeep.review(view);
@@ -64,7 +69,19 @@ export class Membership {
   }
 
   async join(request: JoinRequest): Promise<JoinReply> {
-    return this.unplaced ?? this.#admission.answer(request);
+    if (this.unplaced === undefined) return this.#admission.answer(request);
+    const { config, elapsed } = this.#parts;
+    if (request.join === config.current.join && request.cluster === '' && sharesSecret(config.current, request))
+      this.applicants.set(request.name, elapsed());
+    return this.unplaced;
+  }
+
+  /** Resolves within `limitMs`, to whether this node had the only copy of its keys, and has given all its bins away. */
+  async handOver(limitMs: number): Promise<boolean> {
+    const { map, leads, standing } = this.#own;
+    this.isStopping = true;
+    const isNeeded = standing.incarnation !== undefined && map?.replicas === 1 && leads && !this.hasLeft;
+    return isNeeded && limitMs > 0 && liveGroups(map).length > 1 && new HandOver(this.#parts, this.#own).run(limitMs);
   }
 
   drain(node: string, flag: DrainFlag): Promise<void> {

@@ -2,11 +2,12 @@
 
 import type { Environment } from '../../../acceptor/environment.js';
 import type { Lifecycle } from '../../../acceptor/lifecycle.js';
-import { DOWN_MS, type Gossip } from '../gossip.js';
+import type { Gossip } from '../gossip.js';
 import type { Links } from '../links/links.js';
 import type { Moves } from '../moves.js';
 import type { Transits } from '../plan/transits.js';
 import { type View, viewOf } from '../plan/view.js';
+import type { CopyLimits } from '../protocol/copy.js';
 import type { GroupId } from '../protocol/map.js';
 import type { GroupReplica, ReplicaParts } from '../replica.js';
 import type { Incarnation } from '../roster/incarnation.js';
@@ -19,7 +20,7 @@ export interface OwnGroup extends GroupReplica {
   readonly seniority: { readonly foundedAt: number };
   readonly standing: { readonly incarnation: Incarnation | undefined };
   readonly leads: boolean;
-  move(to: GroupId, bins: readonly number[]): Promise<number>;
+  move(to: GroupId, bins: readonly number[], limits?: CopyLimits): Promise<number>;
 }
 
 export type MembershipParts = Environment & ReplicaParts & Pick<Lifecycle, 'isStopping'>;
@@ -28,10 +29,7 @@ export type MembershipParts = Environment & ReplicaParts & Pick<Lifecycle, 'isSt
 export function currentView({ config, elapsed }: Environment, { map, gossip, transits }: OwnGroup): View {
   if (map === undefined) throw new Error('this cluster is not partitioned');
   const { clusterBalance, replaceAfter } = config.current;
-  const reportOf = (group: GroupId) => {
-    const { report, at } = gossip.heardOf(group);
-    return elapsed() - at < DOWN_MS ? report : undefined;
-  };
+  const reportOf = (group: GroupId) => (gossip.isUp(group) ? gossip.heardOf(group).report : undefined);
   const awaitsNode = clusterBalance && transits.note(map, elapsed(), (group) => reportOf(group) !== undefined);
   return viewOf(map, reportOf, { isAutomatic: clusterBalance, awaitsNode, replaceAfterMs: replaceAfter * 1000 });
 }

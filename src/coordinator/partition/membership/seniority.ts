@@ -4,8 +4,9 @@
  * of its own nodes stops serving.
  */
 import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
+import { majorityOf } from '../../../base/majority.js';
 import { type HostPort, hostPortText } from '../../../rings/messages/client-address.js';
-import { isCount, isHostPort, isText, listOf, shape } from '../protocol/parse.js';
+import { isCount, isHostPort, isText, listOf, optional, shape } from '../protocol/parse.js';
 import type { MembershipParts } from './own-group.js';
 
 /** The request and the reply of GROUP ORIGIN. */
@@ -14,8 +15,13 @@ export interface Origin {
   readonly cluster: string;
   /** In Unix milliseconds. 0 if an earlier release has founded it. */
   readonly foundedAt: number;
-  /** The node's `join` option, and its client port. */
+  /** Always ''. Earlier releases need the field, and take any cluster with the same text for their own. */
   readonly join: string;
+  /** The node's name, its `cluster-name`, and the addresses that its `join` leads to. Earlier releases leave these out. */
+  readonly name?: string;
+  readonly clusterName?: string;
+  readonly listed?: readonly string[];
+  /** The node's client port. */
   readonly address: HostPort;
   /** The cluster's nodes that it knows, each as name=peer address. */
   readonly nodes: readonly string[];
@@ -30,7 +36,7 @@ const NO_ORIGIN: Origin = {
 
 const isOrigin = shape({
   ...{ cluster: isText, foundedAt: isCount, join: isText, address: isHostPort },
-  ...{ nodes: listOf(isText), older: listOf(isHostPort) },
+  ...{ nodes: listOf(isText), older: listOf(isHostPort), listed: optional(listOf(isText)) },
 });
 
 export function parseOrigin(json: string): Origin {
@@ -39,10 +45,16 @@ export function parseOrigin(json: string): Origin {
   return value as Origin;
 }
 
-/** An unrelated cluster may have got one of the addresses in `join`. It shares neither that list nor a node. */
+/**
+ * A node of an unrelated cluster may have got an address of this one, even under the same name, and relative names give both
+ * the same `join`. But their lists lead to different nodes. One with another secret does not get this far.
+ */
 export function isOlderTwin(other: Origin, own: Origin): boolean {
   if (other.cluster === '' || other.cluster === own.cluster || other.foundedAt >= own.foundedAt) return false;
-  return (own.join !== '' && own.join === other.join) || other.nodes.some((node) => own.nodes.includes(node));
+  if ((other.clusterName ?? own.clusterName) !== own.clusterName) return false;
+  const { listed = [] } = own;
+  const hasSameList = listed.filter((address) => other.listed?.includes(address)).length >= majorityOf(listed.length);
+  return hasSameList || other.nodes.some((node) => own.nodes.includes(node) && !node.startsWith(`${other.name}=`));
 }
 
 const REMEDY =
@@ -56,7 +68,7 @@ export class Seniority {
   /** When this node's cluster was founded, in Unix milliseconds. */
   foundedAt = 0;
   /** Set while the node has a place. */
-  describe: (() => Omit<Origin, 'foundedAt' | 'older'>) | undefined;
+  describe: (() => Omit<Origin, 'foundedAt' | 'older' | 'join'>) | undefined;
 
   constructor(parts: MembershipParts & Pick<TrackingParts, 'tracking'>) {
     this.#parts = parts;
@@ -74,11 +86,12 @@ export class Seniority {
     return { ...NO_ORIGIN, ...this.describe?.(), foundedAt: this.foundedAt, older: this.older };
   }
 
-  /** `address` is where that node is to be asked again. */
-  hear(other: Origin, address: HostPort): void {
+  /** `address` is where that node is to be asked again. It has no origin if it has another secret. */
+  hear(other: Origin | undefined, address: HostPort): void {
     const others = this.older.filter((known) => hostPortText(known) !== hostPortText(address));
     const wasOlder = others.length !== this.older.length;
-    if (isOlderTwin(other, this.origin) !== wasOlder) this.setOlder(wasOlder ? others : [...others, address]);
+    if (isOlderTwin(other ?? NO_ORIGIN, this.origin) !== wasOlder)
+      this.setOlder(wasOlder ? others : [...others, address]);
   }
 
   /** Also called with what the node has stored, and with nothing when an operator declares the older cluster gone. */

@@ -2,21 +2,21 @@
  * Decides when to move bins, and between which groups (docs/operate/scaling.md). Every leader keeps one up to date, so
  * that any can take over as coordinator.
  */
-import { isGuest } from '../../../rings/messages/guest-address.js';
 import type { GroupId } from '../protocol/map.js';
 import type { BinLoad } from '../protocol/report.js';
 import { balancingMove, emptyingMove, gatheringMove, type Move } from './choose.js';
 import { type Evacuation, evacuationOf, gatheringOf } from './drain.js';
 import { Loads } from './loads.js';
-import { combined, type Holder, Scales, type Weights } from './scales.js';
+import { combined, type Holder, holderOf, Scales, type Weights } from './scales.js';
 import { isSeating } from './seats.js';
 import { Traffic } from './traffic.js';
 import { type GroupView, hasData, hasSpareNodes, isComplete, isOrphan, upGroups, type View } from './view.js';
 
 /** How far a group may be from its share, as a part of that share, before balancing begins. */
 const TOLERANCE: Weights = [0.07, 0.1, 0.25];
-/** A difference must last this long, unless a group has less than half its share. */
+/** A difference must last this long, unless a group has less than half its share, or evicts with this much beyond it. */
 const PATIENCE_MS = 10_000;
+const OVERLOAD = 0.25;
 /** A group that is down or incomplete is waited for this long: its share would otherwise move twice. */
 const MISSED_MS = 10_000;
 /** How often groups are weighed while nothing moves. */
@@ -90,11 +90,14 @@ export class Balancer {
     const isUneven = offsets.some((offset) => offset.some((part, i) => Math.abs(part) > (TOLERANCE[i] as number)));
     this.#unevenSince = isUneven ? (this.#unevenSince ?? now) : undefined;
     const hasEmpty = offsets.some((offset) => offset.every((part) => part < -0.5));
-    return hasEmpty || now - (this.#unevenSince ?? now) >= PATIENCE_MS;
+    const hasOverload = offsets.some(
+      ([bytes = 0, keys = 0], i) => holders[i]?.evicts && Math.min(bytes, keys) > OVERLOAD,
+    );
+    return hasEmpty || hasOverload || now - (this.#unevenSince ?? now) >= PATIENCE_MS;
   }
 
-  #holderOf({ id, bins, nodes, maxBytes }: GroupView, isEmptied: boolean): Holder {
-    return { id, bins: this.traffic.binsAfter(id, bins), maxBytes, hasGuests: nodes.some(isGuest), isEmptied };
+  #holderOf(group: GroupView, isEmptied: boolean): Holder {
+    return { ...holderOf(group, isEmptied), bins: this.traffic.binsAfter(group.id, group.bins) };
   }
 
   /** Undefined until all bins have been measured. */

@@ -5,7 +5,7 @@
 import type { GroupId } from '../protocol/map.js';
 import { add, combined, type Holder, type Scales, type Weights } from './scales.js';
 
-/** No move fills a group beyond this part of its memory. */
+/** No move fills a group beyond this part of its memory, unless it evicts. */
 export const FILL_LIMIT = 0.9;
 /** A move that fails starts from the beginning, so it takes no further bins beyond this size. */
 const MOVE_BYTES = 1024 ** 3;
@@ -42,9 +42,14 @@ export function balancingMove(scales: Scales, from: Holder, to: Holder): Move | 
 }
 
 /** The bins of a group that is being emptied which fill `to` up to its share; at least one, if it fits. */
-export function emptyingMove(scales: Scales, from: Holder, to: Holder): Move | undefined {
-  return gather(scales, from, to, (weight, _, target, taken) =>
-    Number(taken === 0 || combined(weight) === 0 || combined(add(target, weight, 0.5)) < 0),
+export function emptyingMove(scales: Scales, from: Holder, to: Holder, limit?: number): Move | undefined {
+  return gather(
+    scales,
+    from,
+    to,
+    (weight, _, target, taken) =>
+      Number(taken === 0 || combined(weight) === 0 || combined(add(target, weight, 0.5)) < 0),
+    limit,
   );
 }
 
@@ -63,7 +68,7 @@ function gather(
   from: Holder,
   to: Holder,
   rate: Rating,
-  limit = FILL_LIMIT * to.maxBytes,
+  limit = to.evicts ? 0 : FILL_LIMIT * to.maxBytes,
 ): Move | undefined {
   const left = new Set(from.bins);
   const owned = new Set(to.bins);

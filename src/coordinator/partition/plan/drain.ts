@@ -1,8 +1,9 @@
 /** Where bins go when the cluster shrinks, and whether it can do without a node. */
 import { humanBytes } from '../../../base/human-bytes.js';
 import { residentsOf } from '../protocol/map.js';
-import { FILL_LIMIT } from './choose.js';
+import { emptyingMove, FILL_LIMIT, type Move } from './choose.js';
 import { allowsGuests, fitsZones, hasRoom, hostsOf } from './hosts.js';
+import { combined, type Holder, holderOf, Scales } from './scales.js';
 import {
   type GroupView,
   hasData,
@@ -49,6 +50,20 @@ export function gatheringOf(view: View): Evacuation | undefined {
   return fits && [target, ...sources].every((group) => isComplete(view, group))
     ? { sources, targets: [target] }
     : undefined;
+}
+
+/** The next move of a group whose node stops. It waits for no measurement and no room, and prefers a target that is free. */
+export function partingMove(source: GroupView, targets: readonly GroupView[]): Move {
+  const reported = [source, ...targets].flatMap(({ report }) => report?.bins ?? []);
+  const loads = new Map(reported.map((load) => [load.bin, load]));
+  const [from, takers] = [holderOf(source, true), targets.map((group) => holderOf(group, false))];
+  const scales = new Scales([from, ...takers], (bin) => loads.get(bin) ?? { bin, keys: 0, bytes: 0, requests: 0 });
+  const isBusy = ({ id }: Holder): number =>
+    Number(targets.some((group) => group.id === id && group.report?.isImporting));
+  const [to] = takers.sort(
+    (a, b) => isBusy(a) - isBusy(b) || combined(scales.excessOf(a)) - combined(scales.excessOf(b)),
+  );
+  return emptyingMove(scales, from, to as Holder, Number.POSITIVE_INFINITY) as Move;
 }
 
 /** REPLACE: a new node will come, so others need no room. FORCE: a zone may be left with a majority. */
@@ -98,6 +113,7 @@ function whyNoGuest(view: View, home: GroupView): string | undefined {
     : `too little memory would be left: no other node has room for the ${humanBytes(home.bytes)} of group ${home.id}`;
 }
 
-function roomOf({ bytes, maxBytes }: GroupView): number {
+export function roomOf({ bytes, maxBytes, report }: GroupView): number {
+  if (report?.evicts === true) return Number.POSITIVE_INFINITY;
   return Math.max(0, Math.floor(FILL_LIMIT * (maxBytes || Number.POSITIVE_INFINITY)) - bytes);
 }

@@ -11,6 +11,8 @@ export interface Host extends Zoned {
   readonly peerAddress: string;
   /** The node's `maxmemory`. */
   readonly maxBytes: number;
+  /** Its groups give up memory for a further one. */
+  readonly evicts: boolean;
   /** The number of its groups, without orphans. The aim is the view's `seats`, at most. */
   seats: number;
   /** The data of all the node's groups together. */
@@ -37,13 +39,25 @@ export function hostsOf(view: View): Host[] {
       const bytes = groups.reduce((sum, group) => sum + group.bytes, 0);
       const lacking = view.replicas - staying(home).length;
       return isWorking
-        ? [{ name, peerAddress, zone, maxBytes: home.report?.maxBytes ?? 0, seats, bytes, lacking }]
+        ? [
+            {
+              name,
+              peerAddress,
+              zone,
+              maxBytes: home.report?.maxBytes ?? 0,
+              evicts: home.report?.evicts === true,
+              seats,
+              bytes,
+              lacking,
+            },
+          ]
         : [];
     }),
   );
 }
 
-export function hasRoom({ bytes, maxBytes }: Host, group: GroupView): boolean {
+export function hasRoom({ bytes, maxBytes, evicts }: Host, group: GroupView): boolean {
+  if (evicts && group.report?.evicts === true) return true;
   return group.bins.length === 0 || bytes + group.bytes <= OVERFILL * (maxBytes || Number.POSITIVE_INFINITY);
 }
 

@@ -3,8 +3,10 @@
  * group's fair share follows its memory.
  */
 import { SLOT_BINS } from '../../../engine/layout/bins.js';
+import { isGuest } from '../../../rings/messages/guest-address.js';
 import type { GroupId } from '../protocol/map.js';
 import type { BinLoad } from '../protocol/report.js';
+import type { GroupView } from './view.js';
 
 /** One number for each measure. */
 export type Weights = readonly [bytes: number, keys: number, requests: number];
@@ -14,12 +16,16 @@ const IMPORTANCE: Weights = [1, 0.5, 0.15];
 /** An imagined load, even over the slots. It spreads an empty cluster, and drowns differences too small to matter. */
 const BASE: Weights = [4 * 1024 ** 2, 10_000, 2000];
 
+/** A group with fewer bins of database 0 says nothing about a typical one. */
+const TYPICAL_BINS_MIN = 4;
+
 export interface Holder {
   readonly id: GroupId;
   readonly bins: readonly number[];
   /** 0: no limit. */
   readonly maxBytes: number;
   readonly hasGuests: boolean;
+  readonly evicts: boolean;
   /** The group is to end up without bins. */
   readonly isEmptied: boolean;
 }
@@ -35,6 +41,28 @@ export function add(a: Weights, b: Weights, factor = 1): Weights {
 /** The sum over the measures, by their importance. */
 export function combined(weights: Weights, shape: (value: number) => number = (value) => value): number {
   return IMPORTANCE[0] * shape(weights[0]) + IMPORTANCE[1] * shape(weights[1]) + IMPORTANCE[2] * shape(weights[2]);
+}
+
+export function holderOf({ id, bins, nodes, maxBytes, report }: GroupView, isEmptied: boolean): Holder {
+  return { id, bins, maxBytes, hasGuests: nodes.some(isGuest), evicts: report?.evicts === true, isEmptied };
+}
+
+/**
+ * The least that a bin of database 0 counts for. Full caches have equal sizes however many bins they have, and an inherited
+ * bin is empty only at first. So where groups evict, it is the median in the group whose bins have had the most room.
+ */
+function typicalOf(holders: readonly Holder[], sizeOf: (bin: number) => number): number {
+  if (!holders.every(({ evicts }) => evicts)) return 0;
+  const sizes = holders.map(({ bins }) =>
+    bins
+      .filter((bin) => bin < SLOT_BINS)
+      .map(sizeOf)
+      .sort((a, b) => a - b),
+  );
+  return Math.max(
+    0,
+    ...sizes.map((all) => (all.length < TYPICAL_BINS_MIN ? 0 : (all[(all.length - 1) >> 1] as number))),
+  );
 }
 
 export class Scales {
@@ -54,9 +82,15 @@ export class Scales {
     const loads = holders.flatMap(({ bins }) => bins.map(loadOf));
     // A bin can't be divided, so requests beyond one group's share are no reason to move the bins around it.
     const hottest = loads.reduce((sum, { requests }) => sum + requests, 0) / this.count;
-    const amounts = loads.map(({ bin, bytes, keys, requests }) =>
-      add([bytes, keys, Math.min(requests, hottest)], BASE, bin < SLOT_BINS ? 1 / SLOT_BINS : 0),
-    );
+    const least = [
+      typicalOf(holders, (bin) => loadOf(bin).bytes),
+      typicalOf(holders, (bin) => loadOf(bin).keys),
+      0,
+    ] as const;
+    const amounts = loads.map(({ bin, bytes, keys, requests }) => {
+      const amount: Weights = [bytes, keys, Math.min(requests, hottest)];
+      return bin < SLOT_BINS ? each((i) => Math.max(amount[i], least[i]) + BASE[i] / SLOT_BINS) : amount;
+    });
     const total = amounts.reduce((sum, amount) => add(sum, amount), [0, 0, 0]);
     for (const [at, { bin }] of loads.entries()) {
       const amount = amounts[at] as Weights;

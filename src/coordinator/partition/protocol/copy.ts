@@ -12,12 +12,19 @@ const STALLED_CHUNKS = 8;
 /** For the rate, a key counts as at least this many bytes: small keys cost more CPU time than their size says. */
 const KEY_BYTES_MIN = 512;
 
+/** Limits on the scan of a move whose source is about to stop. */
+export interface CopyLimits {
+  readonly ms: number;
+  readonly bytes: number;
+}
+
 export class Copy {
   readonly #source: BinExport;
   readonly #load: (chunk: Uint8Array) => Promise<void>;
   readonly #clock: Clock;
   readonly #pipeline: Pipeline;
   bytes = 0;
+  isCut = false;
 
   constructor(source: BinExport, clock: Clock, load: (chunk: Uint8Array) => Promise<void>) {
     this.#source = source;
@@ -38,6 +45,14 @@ export class Copy {
       const bytes = Math.max((await this.#sendNext(isQuiet())) ?? 0, KEY_BYTES_MIN * (this.keys - keys));
       const early = began + (1000 * bytes) / rate() - clock.elapsed();
       if (early >= 1) await clock.sleep(early);
+    }
+  }
+
+  /** Like `scan`, at full speed, but only as many keys as the limits allow. */
+  async scanWithin({ ms, bytes }: CopyLimits): Promise<void> {
+    for (const until = this.#clock.elapsed() + ms; !this.#source.hasScanned; await this.#sendNext()) {
+      this.isCut = this.#clock.elapsed() >= until || this.bytes >= bytes;
+      if (this.isCut) this.#source.cut();
     }
   }
 

@@ -4,7 +4,7 @@
  * harm, because the two logs check each step (changes.ts).
  */
 import { CANCELLED } from './changes.js';
-import { Copy } from './copy.js';
+import { Copy, type CopyLimits } from './copy.js';
 import type { Claim, GroupId } from './map.js';
 import type { BinExport, Clock, GroupLog, Target } from './ports.js';
 import type { MoveReport } from './report.js';
@@ -16,7 +16,7 @@ export interface MoverPorts {
   readonly log: GroupLog;
   readonly clock: Clock;
   readonly target: (group: GroupId) => Target;
-  readonly export: (bins: readonly number[]) => Promise<BinExport>;
+  readonly export: (bins: readonly number[], hottestFirst: boolean) => Promise<BinExport>;
   /** Resolves when the group's nodes have finished their requests for the closing bins, or have had time enough. */
   readonly settle: (move: number) => Promise<void>;
   /** Bytes per second. */
@@ -28,6 +28,7 @@ export interface MoverPorts {
 
 interface Run {
   report: MoveReport;
+  readonly limits: CopyLimits | undefined;
   copy?: Copy;
   /** When the bins closed, on the monotonic clock. */
   closedAt?: number;
@@ -50,6 +51,10 @@ export class Mover {
     return this.#run === undefined ? [...this.#ended] : [...this.#ended, this.#reportOf(this.#run)];
   }
 
+  get isBusy(): boolean {
+    return this.#run !== undefined || this.#ports.log.state?.outgoing !== undefined;
+  }
+
   get #state(): GroupState {
     const { state } = this.#ports.log;
     if (state === undefined) throw new Error('this cluster is not partitioned');
@@ -57,12 +62,12 @@ export class Mover {
   }
 
   /** Resolves to the move's number once it is in the log. It then goes on by itself. `keys` is for the report. */
-  async start(to: GroupId, bins: readonly number[], keys: number): Promise<number> {
+  async start(to: GroupId, bins: readonly number[], keys: number, limits?: CopyLimits): Promise<number> {
     const { id: from, exports } = this.#state;
     if (this.#run !== undefined) throw new Error(`group ${from} is already moving bins`);
     const number = exports + 1;
     const counts = { keys, sentKeys: 0, sentBytes: 0, startMs: this.#ports.clock.wall(), endMs: 0, heldMs: 0 };
-    const run: Run = { report: { from, number, to, bins, phase: 'copying', error: '', ...counts } };
+    const run: Run = { report: { from, number, to, bins, phase: 'copying', error: '', ...counts }, limits };
     this.#run = run;
     try {
       await this.#ports.log.propose({ type: 'export', number, to, bins });
@@ -92,7 +97,7 @@ export class Mover {
     try {
       await this.#move(run, outgoing);
     } catch (failure) {
-      error = (failure as Error).message;
+      error = log.state?.outgoing?.number === outgoing.number ? (failure as Error).message : CANCELLED;
       await this.#rollBack(outgoing.number);
     }
     const claim = log.state?.map.claims[outgoing.bins[0] as number] as Claim | undefined;
@@ -112,13 +117,14 @@ export class Mover {
     const move = { from: this.#state.id, number };
     const target = this.#ports.target(to);
     const token = await target.begin({ ...move, bins, epoch });
-    const source = await this.#ports.export(bins);
+    const source = await this.#ports.export(bins, run.limits !== undefined);
     try {
       run.copy = new Copy(source, clock, async (chunk) => {
         this.#outgoing(number);
         await target.load(token, chunk);
       });
-      await run.copy.scan(rate, () => isQuiet(move.from) && isQuiet(to));
+      if (run.limits !== undefined) await run.copy.scanWithin(run.limits);
+      else await run.copy.scan(rate, () => isQuiet(move.from) && isQuiet(to));
       await run.copy.catchUp();
       run.closedAt = clock.elapsed();
       await log.propose({ type: 'close', number });
@@ -160,6 +166,7 @@ export class Mover {
       phase: log.state?.outgoing?.phase ?? report.phase,
       sentKeys: copy?.keys ?? 0,
       sentBytes: copy?.bytes ?? 0,
+      ...(copy?.isCut === true && { isCut: true }),
       heldMs: closedAt === undefined ? 0 : clock.elapsed() - closedAt,
     };
   }

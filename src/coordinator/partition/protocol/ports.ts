@@ -18,6 +18,8 @@ export interface BinExport {
   readonly changed: number;
   /** Keys returned so far, repetitions included. */
   readonly keys: number;
+  /** Ends the scan soon. The target never gets the keys that it has not reached. */
+  cut(): void;
   close(): void;
 }
 

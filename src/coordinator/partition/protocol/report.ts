@@ -13,6 +13,8 @@ export interface MoveReport extends MoveId {
   /** A key that changes meanwhile is sent again. */
   readonly sentKeys: number;
   readonly sentBytes: number;
+  /** Its source was about to stop, and has left the coldest keys behind. */
+  readonly isCut?: boolean;
   /** Unix milliseconds. `endMs` is 0 while it runs. */
   readonly startMs: number;
   readonly endMs: number;
@@ -47,6 +49,8 @@ export interface GroupReport {
   readonly isImporting: boolean;
   /** The leader's `maxmemory`; 0 for no limit. */
   readonly maxBytes: number;
+  /** Whether it evicts to make room. Earlier releases leave this out. */
+  readonly evicts?: boolean;
   /** Whether its feature level allows guests. Earlier releases leave this out. */
   readonly knowsGuests?: boolean;
   /** The group's feature level. Earlier releases leave this out. */

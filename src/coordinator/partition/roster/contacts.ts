@@ -1,28 +1,38 @@
-/** What a node has heard of the others. Time is counted in rounds, so a node that was suspended suspects nobody. */
+/** What the other nodes have said about the roster. Whether they answer at all is in links/liveness.ts. */
 import { type HostPort, hostPortText } from '../../../rings/messages/client-address.js';
+import { LEASE_ROUNDS } from '../../../rings/messages/trouble.js';
+import type { Liveness } from '../links/liveness.js';
 import type { Member, Report } from './roster.js';
 
 /** A report is used for this many rounds. */
 const FRESH_ROUNDS = 2;
-/** A member that has not answered for this many rounds is silent. */
-export const SILENT_ROUNDS = 6;
 
 /** Why a call has failed (lifecycle/place/contacts.ts). */
 export interface Failure {
   readonly kind: 'absent' | 'silent' | 'waiting' | 'refused';
   readonly reason: string;
+  /** The machine has answered that no process has the port. */
+  readonly isClosed?: boolean;
 }
 
 export class Contacts {
+  readonly #liveness: Liveness;
+  readonly #roundMs: number;
   round = 0;
   /** By incarnation. */
   readonly #reports = new Map<string, { readonly report: Report; readonly round: number }>();
-  /** By member: the round of its last reply, or in which it was first asked. */
-  readonly #answeredIn = new Map<string, number>();
+  /** By member: the round in which it was first asked. Any earlier silence at its address was another's. */
+  readonly #firstAskedIn = new Map<string, number>();
+  readonly #stopping = new Set<string>();
   /** The members at whose address another incarnation has answered. */
   readonly #gone = new Set<string>();
   /** By address, the outcome of the last call. */
   readonly #outcomes = new Map<string, Failure | string>();
+
+  constructor(liveness: Liveness, roundMs: number) {
+    this.#liveness = liveness;
+    this.#roundMs = roundMs;
+  }
 
   /** Forgets all but these members and addresses. */
   beginRound(members: readonly Member[], addresses: readonly HostPort[]): void {
@@ -30,10 +40,10 @@ export class Contacts {
     const texts = addresses.map(hostPortText);
     this.round++;
     for (const [id, { round }] of this.#reports) if (this.round - round > FRESH_ROUNDS) this.#reports.delete(id);
-    for (const id of this.#answeredIn.keys()) if (!isMember(id)) this.#answeredIn.delete(id);
-    for (const id of this.#gone) if (!isMember(id)) this.#gone.delete(id);
+    for (const known of [this.#firstAskedIn, this.#gone, this.#stopping])
+      for (const id of known.keys()) if (!isMember(id)) known.delete(id);
     for (const text of this.#outcomes.keys()) if (!texts.includes(text)) this.#outcomes.delete(text);
-    for (const { id } of members) if (!this.#answeredIn.has(id)) this.#answeredIn.set(id, this.round);
+    for (const { id } of members) if (!this.#firstAskedIn.has(id)) this.#firstAskedIn.set(id, this.round);
   }
 
   /** The recent reports of other nodes. */
@@ -43,22 +53,23 @@ export class Contacts {
 
   noteReport(report: Report): void {
     this.#reports.set(report.self.id, { report, round: this.round });
+    if (report.isStopping === true) this.#stopping.add(report.self.id);
   }
 
   /** `expected` are the members that had this address when the request was sent, in `cluster`. */
   noteReply(address: HostPort, reply: Report, expected: readonly Member[], cluster: string): void {
-    this.#outcomes.set(hostPortText(address), reply.self.id);
-    for (const { id } of expected) {
-      if (id === reply.self.id && (reply.cluster || cluster) === cluster) this.#answeredIn.set(id, this.round);
-      else this.#gone.add(id);
-    }
+    this.#outcomes.set(hostPortText(address), reply.self.name);
+    this.#liveness.noteAnswer(address);
+    for (const { id } of expected)
+      if (id !== reply.self.id || (reply.cluster || cluster) !== cluster) this.#gone.add(id);
   }
 
   noteFailure(address: HostPort, failure: Failure): void {
     this.#outcomes.set(hostPortText(address), failure);
+    this.#liveness.noteFailure(address, failure.kind !== 'silent');
   }
 
-  /** The incarnation that has answered, or the failure. Undefined while the first call lasts. */
+  /** The name of the node that has answered, or the failure. Undefined while the first call lasts. */
   outcomeAt(address: HostPort): Failure | string | undefined {
     return this.#outcomes.get(hostPortText(address));
   }
@@ -67,13 +78,22 @@ export class Contacts {
     return this.#gone.has(id);
   }
 
-  roundsWithout({ id }: Member): number {
-    return this.round - (this.#answeredIn.get(id) ?? this.round);
+  isStopping({ id }: Member): boolean {
+    return this.#stopping.has(id);
+  }
+
+  silentMs({ id, address }: Member): number {
+    const rounds = this.round - (this.#firstAskedIn.get(id) ?? this.round);
+    return Math.min(this.#liveness.silentMs(address) ?? 0, rounds * this.#roundMs);
   }
 
   isSilent(member: Member): boolean {
-    const outcome = this.outcomeAt(member.address);
-    const isAbsent = typeof outcome === 'object' && outcome.kind === 'absent';
-    return this.isGone(member) || this.roundsWithout(member) > (isAbsent ? 1 : SILENT_ROUNDS);
+    const rounds = this.failureAt(member.address)?.kind === 'absent' ? 1 : LEASE_ROUNDS;
+    return this.isGone(member) || Math.round(this.silentMs(member) / this.#roundMs) >= rounds;
+  }
+
+  failureAt(address: HostPort): Failure | undefined {
+    const outcome = this.outcomeAt(address);
+    return typeof outcome === 'object' ? outcome : undefined;
   }
 }

@@ -5,12 +5,23 @@
  * - A lease needs the grants of a quorum, under the roster that its holder has.
  * - A member that has accepted a next roster grants nothing more under the present one. So once the next is chosen, no
  *   lease begins under any earlier roster.
+ * - A lease also needs so many nodes that the rest cannot begin another cluster while it lasts. A stopped node whose port
+ *   is closed counts for that, but only to prolong a lease: in a gap, another cluster may have come and gone.
  */
+import { assert } from '../../../base/assert.js';
+import { CLOCK_DRIFT } from '../../../rings/messages/trouble.js';
 import type { GroupId } from '../protocol/map.js';
-import { hasMember, type Proposal, quorumOf, type Report, type Roster, type Vote } from './roster.js';
-
-/** Other members wait this multiple of a lease's duration, because clocks drift. */
-const DRIFT = 1.15;
+import {
+  blockingOf,
+  hasMember,
+  type Member,
+  type Proposal,
+  quorumOf,
+  type Report,
+  type Roster,
+  stoppedOf,
+  type Vote,
+} from './roster.js';
 
 export class Incarnation {
   readonly id: string;
@@ -26,6 +37,8 @@ export class Incarnation {
   accepted: Proposal | undefined;
   /** By member, when the latest request that it has granted was sent. */
   readonly #granted = new Map<string, number>();
+  /** The same by stopped node, for the requests that have found its port closed. */
+  readonly #closed = new Map<string, number>();
   #leaseUntil = Number.NEGATIVE_INFINITY;
   /** When it last learned that a member or a group was dropped. */
   #droppedAt = 0;
@@ -47,6 +60,12 @@ export class Incarnation {
     return this.#leaseClock() < this.#leaseUntil;
   }
 
+  /** The votes that this node needs for a next roster. */
+  get quorum(): number {
+    const roster = this.roster as Roster;
+    return Math.max(quorumOf(roster), this.hasLease ? 0 : blockingOf(roster));
+  }
+
   mayServe(group: GroupId | undefined): boolean {
     return this.hasLease && (group === undefined || !(this.roster as Roster).lost.includes(group));
   }
@@ -57,7 +76,7 @@ export class Incarnation {
   }
 
   #hasOutlasted(since: number): boolean {
-    return this.#now() - since > this.#leaseMs * DRIFT;
+    return this.#now() - since > this.#leaseMs * CLOCK_DRIFT;
   }
 
   /** Takes a roster that has been chosen. Returns whether it was news. */
@@ -66,6 +85,7 @@ export class Incarnation {
     const isListed = hasMember(roster, this.id);
     const isNews = known === undefined ? isListed : roster.cluster === known.cluster && roster.number > known.number;
     if (!isNews || this.hasEnded) return false;
+    assert(known?.lost.every((group) => roster.lost.includes(group)) !== false, 'a lost group stays lost');
     // Rosters that it has missed may have dropped members that it never knew.
     const isGrowth =
       known?.number === roster.number - 1 &&
@@ -76,6 +96,7 @@ export class Incarnation {
     this.#promised = 0;
     this.accepted = undefined;
     this.#granted.clear();
+    this.#closed.clear();
     if (!isListed) this.end();
     return true;
   }
@@ -99,8 +120,23 @@ export class Incarnation {
   noteGrant(reply: Report, askedAt: number): void {
     if (!this.isPeer(reply)) return;
     this.#granted.set(reply.self.id, Math.max(askedAt, this.#granted.get(reply.self.id) ?? askedAt));
-    const since = [...this.#granted.values()].sort((a, b) => b - a)[quorumOf(this.roster as Roster) - 1];
-    if (since !== undefined) this.#leaseUntil = Math.max(this.#leaseUntil, since + this.#leaseMs);
+    this.#prolong();
+  }
+
+  /** A process that starts there afterwards is not idle within a lease. */
+  noteClosed({ id }: Member, askedAt: number): void {
+    if (this.hasEnded || !stoppedOf(this.roster as Roster).some((node) => node.id === id)) return;
+    this.#closed.set(id, askedAt);
+    this.#prolong();
+  }
+
+  #prolong(): void {
+    const roster = this.roster as Roster;
+    const newest = (count: number, times: number[]): number => times.sort((a, b) => b - a)[count - 1] ?? -Infinity;
+    const grants = [...this.#granted.values()];
+    const all = this.hasLease ? [...grants, ...this.#closed.values()] : grants;
+    const since = Math.min(newest(quorumOf(roster), grants), newest(blockingOf(roster), all));
+    this.#leaseUntil = Math.max(this.#leaseUntil, since + this.#leaseMs);
   }
 
   /** As an acceptor of Paxos. The proposal must be from a peer. */

@@ -4,11 +4,14 @@
  */
 import { majorityOf } from '../../../base/majority.js';
 import { type HostPort, hostPortText } from '../../../rings/messages/client-address.js';
+import { LEASE_ROUNDS } from '../../../rings/messages/trouble.js';
+import type { Liveness } from '../links/liveness.js';
 import type { ClusterMap, GroupId } from '../protocol/map.js';
-import { Contacts, type Failure, SILENT_ROUNDS } from './contacts.js';
+import { Contacts, type Failure } from './contacts.js';
 import { Incarnation } from './incarnation.js';
 import { firstRoster, hasNoGroup, nextRoster, type Picture } from './plan.js';
 import {
+  blockingOf,
   type Holdings,
   hasMember,
   type Member,
@@ -18,11 +21,12 @@ import {
   type Roster,
   type RosterReply,
   type RosterRequest,
+  stoppedOf,
   type Vote,
 } from './roster.js';
 
-/** A lease lasts as long as it takes to find a node silent. */
-export const LEASE_ROUNDS: number = SILENT_ROUNDS;
+/** Under a lease, the addresses in `join` are looked up and asked once in this many rounds. */
+export const LIST_ROUNDS = 20;
 /** Ballots of different members differ in their remainder by this. */
 const MEMBERS_MAX = 4096;
 /** Each further node in the order of names lets this many rounds pass before it founds a cluster. */
@@ -32,7 +36,12 @@ export type KeeperEvent =
   | { readonly type: 'changed'; readonly roster: Roster; readonly before: Roster | undefined }
   | { readonly type: 'expelled' | 'majority lost' | 'no group' };
 
+export interface Listed extends HostPort {
+  readonly entry?: string;
+}
+
 export interface KeeperPorts {
+  readonly liveness: Liveness;
   readonly roundMs: number;
   /** How long silent nodes are waited for, before a cluster is founded or given up. */
   readonly patienceMs: number;
@@ -46,15 +55,15 @@ export interface KeeperPorts {
   /** What the servers of this incarnation hold. */
   readonly holdings: (incarnation: Incarnation) => Holdings;
   readonly map: () => ClusterMap | undefined;
-  /** The addresses that `join` leads to. */
-  readonly listed: () => readonly HostPort[];
+  /** The addresses that `join` leads to, each with the host that the list has for it. */
+  readonly listed: () => readonly Listed[];
   readonly call: (address: HostPort, request: RosterRequest) => Promise<RosterReply | Failure>;
   readonly notify: (event: KeeperEvent) => void;
 }
 
 export class Keeper {
   readonly #ports: KeeperPorts;
-  readonly contacts = new Contacts();
+  readonly contacts: Contacts;
   incarnation: Incarnation;
   /** The addresses with a request for a lease under way. */
   readonly #asking = new Set<string>();
@@ -64,6 +73,7 @@ export class Keeper {
   #seenIn = new Map<GroupId, number>();
   #hasHadGroup = false;
   #isDrained = false;
+  #isStopping = false;
   /** The step that is due, and for how many rounds it has been. */
   #due = { step: '', rounds: 0 };
   #isProposing = false;
@@ -71,6 +81,7 @@ export class Keeper {
 
   constructor(ports: KeeperPorts) {
     this.#ports = ports;
+    this.contacts = new Contacts(ports.liveness, ports.roundMs);
     this.incarnation = this.#newIncarnation();
   }
 
@@ -84,20 +95,52 @@ export class Keeper {
     return roster?.members.filter((member) => member.id !== id) ?? [];
   }
 
-  /** The number of nodes that `join` leads to, with this one. */
+  /** The number of nodes that `join` leads to, with this one. An address counts as one until a known node answers there. */
   get listed(): number {
-    const addresses = this.#ports.listed();
-    const own = hostPortText(this.#ports.describe().address);
-    const isOwn = (address: HostPort): boolean =>
-      hostPortText(address) === own || this.contacts.outcomeAt(address) === this.incarnation.id;
-    return addresses.filter((address) => !isOwn(address)).length + 1;
+    const own = this.#ports.describe();
+    const nodes = this.#ports.listed().map((address) => {
+      const outcome = hostPortText(address) === hostPortText(own.address) ? own.name : this.contacts.outcomeAt(address);
+      return typeof outcome === 'string' ? outcome : hostPortText(address);
+    });
+    return new Set([own.name, ...nodes]).size;
   }
 
-  /** The nodes of which it takes a majority to begin anew. A cluster has shrunk only if its list has. */
+  /** The nodes of which it takes a majority to begin anew. A cluster has shrunk only if all lists have. */
   get nodes(): number {
     const { listed } = this;
     const former = this.#former;
-    return Math.max(listed, former === undefined ? 0 : former.roster.size - Math.max(0, former.listed - listed));
+    const remembered = former === undefined ? 0 : former.roster.size - Math.max(0, former.listed - listed);
+    return Math.max(
+      listed,
+      remembered,
+      ...this.contacts.reports.map((report) => (report.isDrained ? 0 : (report.listed ?? 0))),
+    );
+  }
+
+  /** The stopped nodes whose closed ports may have to make up for members. One that is off the list may run elsewhere. */
+  get #stopped(): Member[] {
+    const { roster } = this.incarnation;
+    const isListed = ({ address }: Member): boolean =>
+      this.#ports
+        .listed()
+        .some(({ host, port, entry }) => port === address.port && [host, entry].includes(address.host));
+    return roster !== undefined && blockingOf(roster) > quorumOf(roster) ? stoppedOf(roster).filter(isListed) : [];
+  }
+
+  /** How many further members may fail without ending this node's lease. */
+  get toleratedFailures(): number {
+    const { incarnation, contacts } = this;
+    const { roster, hasLease } = incarnation;
+    if (roster === undefined || !hasLease) return 0;
+    const up = 1 + this.#others.filter((member) => !contacts.isSilent(member) && !contacts.isStopping(member)).length;
+    const closed = this.#stopped.filter(({ address }) => contacts.failureAt(address)?.isClosed).length;
+    return Math.max(up - Math.max(quorumOf(roster), blockingOf(roster) - closed), 0);
+  }
+
+  /** Tells the members that this node stops, so that they do not wait for it. */
+  async announceStop(): Promise<void> {
+    this.#isStopping = true;
+    await Promise.all(this.#others.map(({ address }) => this.#call(address)));
   }
 
   /** Call once per `roundMs`. */
@@ -109,11 +152,13 @@ export class Keeper {
       ...contacts.reports.map(({ self }) => self.address),
     ];
     const listed = this.#ports.listed();
-    const members = this.#others.map(({ address }) => address);
+    const members = [...this.#others, ...this.#stopped].map(({ address }) => address);
     contacts.beginRound(this.#others, [...members, ...listed, ...strangers]);
     if (incarnation.hasLease) this.#former = { roster: roster as Roster, listed: this.listed };
-    const unknown = listed.filter((address) => contacts.outcomeAt(address) === undefined);
-    this.#askAll(incarnation.hasLease ? [...members, ...unknown] : [...members, ...listed, ...strangers]);
+    const due = listed.filter(
+      (address) => contacts.round % LIST_ROUNDS === 0 || contacts.outcomeAt(address) === undefined,
+    );
+    this.#askAll(incarnation.hasLease ? [...members, ...due] : [...members, ...listed, ...strangers]);
     if (roster === undefined) this.#maybeFound();
     else this.#review(roster);
   }
@@ -156,7 +201,9 @@ export class Keeper {
       ...holdings,
       ...{ self: { id, name, address }, options, replicas, cluster, number },
       roster: to?.cluster === cluster && to.number >= number ? undefined : roster,
-      isIdle: isIdle && !this.#isDrained,
+      isIdle: isIdle && !this.#isDrained && !this.#isStopping,
+      listed: this.listed,
+      isStopping: this.#isStopping,
       isFounding: cluster === id && !this.#hasHadGroup,
       silent: this.#others.filter((member) => this.contacts.isSilent(member)).map((member) => member.id),
     };
@@ -179,7 +226,7 @@ export class Keeper {
       return;
     }
     this.#asking.clear();
-    this.#askAll(this.#others.map(({ address }) => address));
+    this.#askAll([...this.#others, ...this.#stopped].map(({ address }) => address));
   }
 
   #leave(type: Exclude<KeeperEvent['type'], 'changed'>): void {
@@ -187,7 +234,7 @@ export class Keeper {
     this.incarnation = this.#newIncarnation();
     this.#hasHadGroup = false;
     this.#due = { step: '', rounds: 0 };
-    if (!this.#isDrained) this.#ports.notify({ type });
+    if (!this.#isDrained && !this.#isStopping) this.#ports.notify({ type });
   }
 
   #askAll(addresses: readonly HostPort[]): void {
@@ -203,12 +250,15 @@ export class Keeper {
 
   async #call(address: HostPort, proposal?: Proposal): Promise<RosterReply | undefined> {
     const { contacts, incarnation } = this;
-    const expected = this.#others.filter((member) => hostPortText(member.address) === hostPortText(address));
+    const isThere = (node: Member): boolean => hostPortText(node.address) === hostPortText(address);
+    const [expected, stopped] = [this.#others.filter(isThere), this.#stopped.find(isThere)];
     const request = { ...this.#report(contacts.reports.find(({ self }) => self.id === expected[0]?.id)), proposal };
     const askedAt = this.#ports.leaseClock();
+    this.#ports.liveness.noteAsked(address);
     const reply = await this.#ports.call(address, request);
     if ('kind' in reply) {
       contacts.noteFailure(address, reply);
+      if (stopped !== undefined && reply.isClosed === true) incarnation.noteClosed(stopped, askedAt);
       return undefined;
     }
     contacts.noteReply(address, reply, expected, request.cluster);
@@ -253,14 +303,14 @@ export class Keeper {
     const picture = this.#picture(roster);
     const gone = this.#others.filter((member) => contacts.isGone(member)).length;
     // A member of two has taken part in every choice, so it can go on when the other is gone.
-    const quorum = roster.size === 2 && gone === 1 ? 1 : quorumOf(roster);
+    const quorum = roster.size === 2 && gone === 1 ? 1 : incarnation.quorum;
     if (roster.members.length - gone < quorum) {
       this.#leave('majority lost');
     } else if (picture.up.length < quorum) {
       const isOutnumbered = contacts.reports.length + 1 >= majorityOf(this.nodes);
       if (this.#isDue(isOutnumbered ? 'leave' : undefined, this.#patienceRounds)) this.#leave('majority lost');
     } else if (hasNoGroup(picture)) {
-      if (this.#isDue('no group', SILENT_ROUNDS)) this.#leave('no group');
+      if (this.#isDue('no group', LEASE_ROUNDS)) this.#leave('no group');
     } else {
       // An accepted roster stops the grants, so its choice must be completed.
       const next = incarnation.accepted?.next ?? nextRoster(picture);
@@ -270,8 +320,8 @@ export class Keeper {
   }
 
   #picture(roster: Roster): Picture {
-    const { contacts, listed } = this;
-    const { roundMs, replaceAfterMs, map } = this.#ports;
+    const { contacts } = this;
+    const { replaceAfterMs, map } = this.#ports;
     const { reports } = contacts;
     const members = [this.#report(), ...reports].filter(
       ({ self, cluster }) => cluster === roster.cluster && hasMember(roster, self.id),
@@ -282,12 +332,13 @@ export class Keeper {
         members.filter(({ silent }) => silent.includes(member.id)).length >= quorumOf(roster),
     );
     const up = members.filter(({ self }) => !down.some(({ id }) => id === self.id));
-    const hasOverdue = down.some((member) => contacts.roundsWithout(member) * roundMs > (replaceAfterMs() || Infinity));
+    const hasOverdue = down.some((member) => contacts.silentMs(member) > (replaceAfterMs() || Infinity));
     const applicants = reports.filter(({ isIdle, self }) => isIdle && !hasMember(roster, self.id));
     const { round } = contacts;
     this.#seenIn = new Map(map()?.groups.map(({ id }) => [id, this.#seenIn.get(id) ?? round]));
     const recent = [...this.#seenIn].flatMap(([id, first]) => (round - first < this.#patienceRounds ? id : []));
-    return { roster, up, down, hasOverdue, applicants, map: map(), recent, listed };
+    const stopped = down.filter((member) => contacts.isStopping(member));
+    return { roster, up, down, stopped, hasOverdue, applicants, map: map(), recent };
   }
 
   /** One ballot of Paxos. */

@@ -1,5 +1,4 @@
 /** Which roster should come next. A wrong plan costs keys, but is never unsafe (incarnation.ts). */
-import { majorityOf } from '../../../base/majority.js';
 import {
   binsOf,
   type ClusterMap,
@@ -9,7 +8,7 @@ import {
   type GroupId,
   liveGroups,
 } from '../protocol/map.js';
-import type { Member, Report, Roster } from './roster.js';
+import { blockingOf, type Member, quorumOf, type Report, type Roster, stoppedOf } from './roster.js';
 
 /** One member's view. */
 export interface Picture {
@@ -18,15 +17,15 @@ export interface Picture {
   readonly up: readonly Report[];
   /** The members that a quorum does not reach. */
   readonly down: readonly Member[];
-  /** One of those has been silent for `replace-after`. */
+  /** Those of them that have said that they stop. */
+  readonly stopped: readonly Member[];
+  /** One of them has been silent for `replace-after`. */
   readonly hasOverdue: boolean;
   /** The idle nodes. */
   readonly applicants: readonly Report[];
   readonly map: ClusterMap | undefined;
   /** The groups that the map has listed only for a short time. */
   readonly recent: readonly GroupId[];
-  /** The number of nodes that `join` leads to. */
-  readonly listed: number;
 }
 
 export function firstRoster(founder: Report, others: readonly Report[], nodes: number): Roster {
@@ -61,7 +60,7 @@ function survivors({ roster }: Picture, reports: readonly Report[], which: 'logs
 
 /** Undefined if nothing needs to change. A node that is down is expelled only for a reason, since it may yet return. */
 export function nextRoster(picture: Picture): Roster | undefined {
-  const { roster, up, down, hasOverdue, applicants, map, listed } = picture;
+  const { roster, up, down, hasOverdue, applicants, map } = picture;
   const drained = up.filter(({ isDrained }) => isDrained).map(({ self }) => self);
   const members = roster.members.filter(({ id }) => ![...down, ...drained].some((member) => member.id === id));
   const stayed = members.length;
@@ -71,12 +70,25 @@ export function nextRoster(picture: Picture): Roster | undefined {
     map === undefined || liveGroups(map).some(({ nodes }) => nodes.some((node) => node.name === name));
   const isInTheWay = ({ name }: Member): boolean =>
     !isInGroup(name) || up.some(({ awaited }) => awaited.includes(name));
-  const hasReason = members.length > stayed || drained.length !== 0 || hasOverdue || down.some(isInTheWay);
+  const number = roster.number + 1;
+  const resized = { ...roster, number, size: sizeOf(roster, up) };
+  const needsFewer = resized.size < roster.size || quorumOf(resized) < quorumOf(roster);
+  const hasLeavers = drained.length + picture.stopped.length !== 0 || hasOverdue || down.some(isInTheWay);
+  const hasReason = members.length > stayed || hasLeavers || needsFewer;
   if (!hasReason && lost.length === roster.lost.length && heir === roster.heir) return undefined;
-  // The nodes of the list may begin a cluster of their own if they are a majority of it. They must then be needed here.
-  const size = Math.max(members.length, Math.min(roster.size - drained.length, listed));
-  if (members.length < majorityOf(size)) return undefined;
-  return { ...roster, number: roster.number + 1, members, size, lost, heir };
+  const all = stoppedOf({ members, stopped: [...stoppedOf(roster), ...picture.stopped] });
+  // A new member may be a further node, or one that returns. The lists tell.
+  const size = sizeOf({ members, size: roster.size + members.length - stayed - drained.length, stopped: all }, up);
+  const stopped = all.slice(Math.max(all.length - (size - members.length), 0));
+  const next = { ...roster, number, members, size, stopped, lost, heir };
+  return members.length >= quorumOf(next) && members.length + stopped.length >= blockingOf(next) ? next : undefined;
+}
+
+/** The size falls with the longest list. For a node that has stopped on purpose, any one list is enough. */
+function sizeOf(roster: Pick<Roster, 'members' | 'size' | 'stopped'>, up: readonly Report[]): number {
+  const lists = up.flatMap(({ listed }) => listed ?? []);
+  const listed = Math.max(Math.min(...lists), Math.max(...lists) - stoppedOf(roster).length);
+  return Math.max(roster.members.length, Math.min(roster.size, listed));
 }
 
 function giveUp(picture: Picture): Pick<Roster, 'lost' | 'heir'> {

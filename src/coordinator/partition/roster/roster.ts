@@ -4,7 +4,7 @@
  * This file has what nodes tell each other about it, with GROUP ROSTER.
  */
 import { majorityOf } from '../../../base/majority.js';
-import type { HostPort } from '../../../rings/messages/client-address.js';
+import { type HostPort, hostPortText } from '../../../rings/messages/client-address.js';
 import type { GroupId } from '../protocol/map.js';
 import { isCount, isFlag, isGroupId, isHostPort, isText, listOf, optional, shape } from '../protocol/parse.js';
 
@@ -22,8 +22,10 @@ export interface Roster {
   /** Each roster is chosen by a quorum of the one before. */
   readonly number: number;
   readonly members: readonly Member[];
-  /** The members, and those that are expected back. A quorum is a majority of this. */
+  /** The members, and the other nodes that `join` still leads to. A majority of those could begin another cluster. */
   readonly size: number;
+  /** Those of the others that have said that they stop. Earlier releases leave this out, or as it was. */
+  readonly stopped?: readonly Member[] | undefined;
   readonly replicas: number;
   /** The groups that are given up, and the one that takes their bins, or ''. */
   readonly lost: readonly GroupId[];
@@ -62,6 +64,9 @@ export interface Report extends Holdings {
   readonly isFounding: boolean;
   /** The ids of the members that it does not reach. */
   readonly silent: readonly string[];
+  /** The nodes that its `join` leads to, and whether it has been told to stop. Earlier releases leave these out. */
+  readonly listed?: number;
+  readonly isStopping?: boolean;
 }
 
 /** A step of Paxos, by which the members choose the next roster. Without `next`, it only asks for a promise. */
@@ -86,8 +91,23 @@ export interface RosterReply extends Report {
   readonly vote?: Vote | undefined;
 }
 
-export function quorumOf({ size }: Roster): number {
-  return majorityOf(size);
+/**
+ * The members that grant a lease, or choose the next roster. Two first rosters may list the same nodes, so theirs is a
+ * majority of all. No cluster that has more nodes goes on with one.
+ */
+export function quorumOf({ number, members, size }: Roster): number {
+  return majorityOf(number === 1 ? size : Math.max(members.length, Math.min(size, 2)));
+}
+
+/** The fewest nodes without which the others are no majority. */
+export function blockingOf({ size }: Roster): number {
+  return size - majorityOf(size) + 1;
+}
+
+export function stoppedOf({ members, stopped = [] }: Pick<Roster, 'members' | 'stopped'>): Member[] {
+  const isSame = (a: Member, b: Member): boolean =>
+    a.name === b.name || hostPortText(a.address) === hostPortText(b.address);
+  return stopped.filter((node, i) => ![...members, ...stopped.slice(i + 1)].some((other) => isSame(node, other)));
 }
 
 export function hasMember({ members }: Roster, id: string): boolean {
@@ -97,13 +117,14 @@ export function hasMember({ members }: Roster, id: string): boolean {
 const isMember = shape({ id: isText, name: isText, address: isHostPort });
 const isRoster = shape({
   ...{ cluster: isText, number: isCount, members: listOf(isMember), size: isCount, replicas: isCount },
-  ...{ lost: listOf(isGroupId), heir: isText },
+  ...{ lost: listOf(isGroupId), heir: isText, stopped: optional(listOf(isMember)) },
 });
 const isProposal = shape({ ballot: isCount, next: optional(isRoster) });
 const isMessage = shape({
   ...{ self: isMember, options: shape({}), replicas: isCount, cluster: isText, number: isCount },
   ...{ roster: optional(isRoster), isIdle: isFlag, isFounding: isFlag, silent: listOf(isText) },
   ...{ logs: listOf(isGroupId), leads: listOf(isGroupId), home: isText, awaited: listOf(isText), isDrained: isFlag },
+  ...{ listed: optional(isCount), isStopping: optional(isFlag) },
   proposal: optional(isProposal),
   vote: optional(shape({ ballot: isCount, accepted: optional(isProposal) })),
 });

@@ -4,7 +4,6 @@
  */
 import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
 import { monotonic } from '../../../base/system/clocks.js';
-import { PATIENCE_MS } from '../../../rings/messages/trouble.js';
 import type { MembershipParts, OwnGroup } from '../membership/own-group.js';
 import { type ClusterMap, findGroup, type GroupId } from '../protocol/map.js';
 import { checkMap } from '../protocol/parse.js';
@@ -12,8 +11,6 @@ import type { Incarnation } from './incarnation.js';
 import { inherit, unsettledGroups } from './inheritance.js';
 import type { Keeper } from './keeper.js';
 import type { Holdings, Roster } from './roster.js';
-
-const FENCE_MS = 2000;
 
 export type StandingParts = MembershipParts & Pick<TrackingParts, 'tracking'>;
 
@@ -59,7 +56,8 @@ export class Standing {
     const outlook = this.#parts.replication()?.status?.outlook ?? 'blank';
     const isWaiting = outlook === 'waiting' && this.incarnation?.hasLease === true;
     this.#waitingSince = isWaiting ? (this.#waitingSince ?? monotonic()) : undefined;
-    const isHopeless = outlook === 'lost' || monotonic() - (this.#waitingSince ?? Infinity) > PATIENCE_MS;
+    const isHopeless =
+      outlook === 'lost' || monotonic() - (this.#waitingSince ?? Infinity) > this.#own.links.times.patienceMs;
     if (state === undefined || outlook === 'blank' || isHopeless || findGroup(map as ClusterMap, state.id)?.isRetired)
       return { logs: [], leads: [], awaited: [] };
     return { logs: [state.id], leads: leads ? [state.id] : [], awaited: this.#awaited };
@@ -98,7 +96,7 @@ export class Standing {
     const fence = async (group: GroupId, lost: readonly GroupId[]): Promise<void> => {
       const reply = await own.links.callGroup(group, ['GROUP', 'FENCE', ...lost], {
         purpose: 'fence',
-        timeoutMs: FENCE_MS,
+        timeoutMs: own.links.times.answerMs,
       });
       own.hear(checkMap(JSON.parse(String(reply))));
     };

@@ -8,6 +8,7 @@
 import type { Socket } from 'node:net';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import { Fifo } from '../../../base/fifo.js';
+import { abort } from '../links/dial.js';
 import type { Wait } from '../links/silence.js';
 import type { Forwarded } from './forwarded.js';
 import { type ReplyEnds, replyEnds } from './reply-ends.js';
@@ -27,6 +28,8 @@ export interface RelayHost {
   readonly protocol: number;
   /** Resolves to undefined if no node of the group can be reached. */
   readonly connect: () => Promise<Socket | undefined>;
+  /** Resolves when the writes on a lost socket can no longer take effect (links/outcomes.ts). */
+  readonly awaitOutcomes: (socket: Socket) => Promise<void>;
   readonly onLongReply?: () => void;
 }
 
@@ -36,6 +39,8 @@ export class Relay {
   #ends: ReplyEnds;
   #unsent: Forwarded[] = [];
   #sent = new Fifo<Forwarded>();
+  /** The clients with writes on a lost socket, each with its later requests, which wait for those. */
+  readonly #uncertain = new Map<Connection, Forwarded[]>();
   /** A flush is scheduled, or a connection is being opened. */
   #isFlushing = false;
   /** The length of `#unsent` at the last turn, and the time by which those requests must leave. */
@@ -73,13 +78,14 @@ export class Relay {
   }
 
   get isIdle(): boolean {
-    return this.#sent.size === 0 && this.#unsent.length === 0;
+    return this.#sent.size === 0 && this.#unsent.length === 0 && this.#uncertain.size === 0;
   }
 
   /** Queues requests. All requests of one turn leave in one write. */
   send(forwarded: Forwarded): void {
-    this.#unsent.push(forwarded);
-    if (!this.#gathers) this.#flushSoon();
+    const later = this.#uncertain.size === 0 ? undefined : this.#uncertain.get(forwarded.sender);
+    (later ?? this.#unsent).push(forwarded);
+    if (later === undefined && !this.#gathers) this.#flushSoon();
   }
 
   #flushSoon(): void {
@@ -110,7 +116,7 @@ export class Relay {
       this.#ends = replyEnds(this.#host.protocol);
       this.#begun = 0;
       this.#traffic = -1;
-      socket.on('data', (bytes: Buffer) => this.#read(socket, bytes)).on('close', () => this.#broken());
+      socket.on('data', (bytes: Buffer) => this.#read(socket, bytes)).on('close', () => this.#broken(socket));
       socket.unref();
     }
     this.#write();
@@ -167,16 +173,30 @@ export class Relay {
     this.#closeIfDone();
   }
 
-  /**
-   * Handles a lost connection. A sent write fails, because its outcome is unknown. A read is sent again, unless it
-   * could then see a write that its client sent after it, or is a blocking command whose timeout would start anew.
-   */
-  #broken(): void {
+  /** Handles a lost connection. The clients that have only read go on at once. */
+  #broken(socket: Socket): void {
     this.#socket = undefined;
     this.#gathers = false;
     this.scripts.clear();
     this.isClosed ||= this.isPinned;
     const sent = Array.from({ length: this.#sent.size }, () => this.#sent.shift() as Forwarded);
+    const writers = new Set(sent.flatMap(({ writes, sender }) => (writes ? sender : [])));
+    for (const writer of writers) this.#uncertain.set(writer, []);
+    for (const forwarded of this.#unsent.splice(0)) this.send(forwarded);
+    this.#repeat(sent.filter(({ sender }) => !writers.has(sender)));
+    if (writers.size === 0) return;
+    void this.#host.awaitOutcomes(socket).then(() => {
+      this.#unsent = this.#unsent.concat([...writers].flatMap((writer) => this.#uncertain.get(writer) ?? []));
+      for (const writer of writers) this.#uncertain.delete(writer);
+      this.#repeat(sent.filter(({ sender }) => writers.has(sender)));
+    });
+  }
+
+  /**
+   * A sent write fails, because its outcome is unknown. A read is sent again, unless it could then see a write that its
+   * client sent after it, or is a blocking command whose timeout would start anew.
+   */
+  #repeat(sent: readonly Forwarded[]): void {
     const writers = new Set<Connection>();
     for (const forwarded of sent.toReversed()) {
       const isHopeless =
@@ -230,7 +250,8 @@ export class Relay {
 
   close(): void {
     this.isClosed = true;
-    this.#socket?.destroy();
+    if (this.#socket !== undefined && this.#sent.size !== 0) abort(this.#socket);
+    else this.#socket?.destroy();
   }
 }
 

@@ -9,15 +9,17 @@ import type { Word } from '../../../acceptor/clients/in-process/request-writer.j
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import type { ConnectionRecords } from '../../../acceptor/connection/connection-records.js';
 import type { Environment } from '../../../acceptor/environment.js';
+import { abort, ticketOf } from '../links/dial.js';
 import type { Links } from '../links/links.js';
+import type { BrokenLink } from '../links/outcomes.js';
 import type { Wait } from '../links/silence.js';
-import { type ClusterMap, findGroup, type GroupId, type GroupNode } from '../protocol/map.js';
+import { type ClusterMap, findGroup, type GroupId } from '../protocol/map.js';
 import { Relay } from './relay.js';
 
 /** A spare relay is closed after this long. */
 const SPARE_MS = 10_000;
 
-export interface RelaysOptions extends Pick<Environment, 'config' | 'elapsed'> {
+export interface RelaysOptions extends Pick<Environment, 'elapsed'> {
   readonly links: Links;
   readonly records: ConnectionRecords;
   /** Called when shared relays have been replaced, so that a client's next requests could overtake its earlier ones. */
@@ -48,7 +50,7 @@ export class Relays {
   readonly #options: RelaysOptions;
   readonly #destinations = new Map<GroupId, Destination>();
   readonly #all = new Set<Relay>();
-  readonly #nodes = new WeakMap<Socket, GroupNode>();
+  readonly #links = new WeakMap<Socket, BrokenLink>();
   /** The clients that have relays of their own, until all their forwarded requests are answered. */
   readonly #own = new Map<Connection, Map<GroupId, ExclusiveRelay>>();
   #map: ClusterMap | undefined;
@@ -147,6 +149,7 @@ export class Relays {
       protocol: settings[0] as number,
       connect: async () =>
         this.#destination(group).isDown ? undefined : this.#connect(group, settings, () => relay.wait),
+      awaitOutcomes: (socket) => this.#options.links.awaitOutcomes(this.#links.get(socket) as BrokenLink),
       ...(onLongReply && { onLongReply }),
     });
     this.#all.add(relay);
@@ -157,15 +160,15 @@ export class Relays {
     const { links } = this.#options;
     let isUp = false;
     for (const node of links.nodesOf(group)) {
+      if (links.hangs(node)) continue;
       try {
         const socket = await links.dial(links.addressOf(node), wait, { settings, lendsData: true });
-        this.#nodes.set(socket, node);
+        this.#links.set(socket, { group, node, ticket: ticketOf(socket), led: links.leads(links.addressOf(node)) });
         this.#destination(group).isDown = false;
         return socket;
       } catch (error) {
         // A node that refuses these settings, such as the database, still serves other clients.
-        if ((error as Error).message.includes(': ERR ')) isUp = true;
-        else links.noteFailure(node);
+        isUp ||= (error as Error).message.includes(': ERR ');
       }
     }
     this.#destination(group).isDown = !isUp;
@@ -188,16 +191,15 @@ export class Relays {
 
   /** Called periodically. */
   review(): void {
-    const { config, elapsed, links } = this.#options;
+    const { elapsed, links } = this.#options;
     const now = elapsed();
     links.review();
     for (const relay of this.#all) {
       if (relay.isClosed && relay.isIdle) this.#all.delete(relay);
-      // The other node may wait once for a bin and once for its log before it gives up.
-      const socket = relay.silentSocket(now, 2 * config.current.clusterWriteTimeout + 500);
+      const socket = relay.silentSocket(now, links.times.requestMs);
       if (socket === undefined) continue;
-      links.noteFailure(this.#nodes.get(socket) as GroupNode);
-      socket.destroy();
+      links.liveness.noteFailure(links.addressOf((this.#links.get(socket) as BrokenLink).node));
+      abort(socket);
     }
     this.#reviewDestinations(now);
   }

@@ -18,6 +18,7 @@ import { PLACE_AWAY, PLACE_REACHING, PLACE_SCATTERED, PLACE_SLOT } from '../../.
 import { endpointOf } from '../../../rings/messages/endpoint.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { Groups } from '../groups.js';
+import { IncomingLinks, type IncomingParts } from '../links/incoming.js';
 import { binOf, type Claim, type ClusterMap, findGroup, type GroupId } from '../protocol/map.js';
 import { Forwarder } from './forwarder.js';
 import { CROSS_SLOT, reachRefusal } from './refusals.js';
@@ -44,6 +45,7 @@ const STILL_MOVING = new Failure("CLUSTERDOWN the key's slot is moving to anothe
 const NO_OWNER = new Failure('CLUSTERDOWN the groups disagree about who owns the key');
 
 type Parts = Environment &
+  IncomingParts &
   ForwardingParts & {
     readonly replication: () => Replication | undefined;
     readonly watches: { spoil(isLost: (watch: Watch) => boolean, ofGuards?: boolean): void };
@@ -52,6 +54,7 @@ type Parts = Environment &
 export class Routing {
   readonly table: RouteTable;
   readonly singles: SingleForwarder;
+  readonly incoming: IncomingLinks;
   readonly #server: Parts;
   readonly #groups: Groups;
   readonly #forwarder: Forwarder;
@@ -69,6 +72,7 @@ export class Routing {
     });
     this.#server = server;
     this.#groups = groups;
+    this.incoming = new IncomingLinks(server);
     this.table = new RouteTable(engine);
     this.singles = new SingleForwarder(server, relays);
     this.#forwarder = new Forwarder(server, this.table, relays);
@@ -240,6 +244,7 @@ export class Routing {
 
   /** Called periodically. */
   review(): void {
+    this.incoming.review();
     this.singles.relays.review();
   }
 

@@ -1,8 +1,9 @@
 /** Forwards the requests that the acceptor sees one by one. Only scripts and transactions have others in flight. */
 
+import { setTimeout as after } from 'node:timers/promises';
 import { type BlockEnd, UNBLOCKED } from '../../../acceptor/clients/blocked.js';
 import type { Client } from '../../../acceptor/clients/client.js';
-import { type Answer, Pieces } from '../../../acceptor/clients/handler.js';
+import { type Answer, Displaced, Pieces } from '../../../acceptor/clients/handler.js';
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
 import { nameOf } from '../../../acceptor/clients/tracking/tracking.js';
@@ -13,6 +14,7 @@ import { eachKey, isWord } from '../../../config/commands/find-keys.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import type { Command } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
+import { RELAY_LIBRARY } from '../links/dial.js';
 import type { GroupId } from '../protocol/map.js';
 import { Call, type CallOptions, encodeRequests, type Received, type Words } from './call.js';
 import type { Relay } from './relay.js';
@@ -28,6 +30,10 @@ const OPTIONS_MAX = 64;
 const SCRIPT_MAX = 1024 ** 2;
 /** A relay remembers far fewer scripts than the other node's cache holds. */
 const KNOWN_SCRIPTS_MAX = 64;
+/** Returns a blocking command to the node of its client, with its arguments as they are now, in base64. */
+const ROUTE_AGAIN = 'TRYAGAIN route this again: ';
+/** That node may have yet to hear of the move. */
+const ROUTE_AGAIN_MS = 10;
 
 export type ForwardingParts = RequestParts &
   SchedulingParts &
@@ -48,6 +54,13 @@ export const mayWrite = (command: Command): boolean =>
   command.flags.has('write') || (runsScript(command) && !command.flags.has('readonly'));
 
 export const answerOf = (reply: Received): Answer => (reply instanceof Failure ? reply : new Pieces(reply));
+
+function displacedIn(reply: readonly Buffer[]): Displaced {
+  const words = Buffer.concat(reply)
+    .toString('latin1', 1 + ROUTE_AGAIN.length)
+    .split(',');
+  return new Displaced(words.map((word) => Buffer.from(word, 'base64')));
+}
 
 export class SingleForwarder {
   readonly #server: ForwardingParts;
@@ -133,14 +146,18 @@ export class SingleForwarder {
     const { connection } = client;
     if (runsScript(command) && this.mayPipeline(connection))
       return this.#forwardScript(group, connection, command, args);
-    const { relay, end } = this.relays.exclusive(group, connection, connection.user);
     const how = { writes: mayWrite(command), isPatient: mayBlock(command, args) };
+    // A wait that went through this node would fail when this node stops.
+    if (how.isPatient && connection.hops !== 0 && client.libraryName === RELAY_LIBRARY)
+      return new Failure(ROUTE_AGAIN + args.map((arg) => Buffer.from(arg).toString('base64')).join());
+    const { relay, end } = this.relays.exclusive(group, connection, connection.user);
     const sent = this.ask(relay, connection, [[command.name, args]], how);
     const whole = this.withSource(command, args);
     let reply = how.isPatient ? await this.#whileBlocked(client, relay, sent) : await sent;
     if (whole[0] !== command.name && begins(reply, '-NOSCRIPT'))
       reply = await this.ask(relay, connection, [whole], how);
     end();
+    if (how.isPatient && begins(reply, `-${ROUTE_AGAIN}`)) return after(ROUTE_AGAIN_MS, displacedIn(reply as Buffer[]));
     this.forbidCaching(client, command, args);
     return answerOf(reply);
   }

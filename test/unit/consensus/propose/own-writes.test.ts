@@ -8,12 +8,14 @@ class Node {
   readonly passed: { readonly leader: string; readonly sequences: readonly number[] }[] = [];
   readonly errors: string[] = [];
   takes = true;
+  isFinal = true;
   readonly writes = new OwnWrites(
     { id: 'a', shards: 1, databases: 16 },
     {
       post: (message: FromConsensus) => {
         if (message.type === 'refused') this.errors.push(message.error);
       },
+      lease: { renew: () => true, withdraw: () => () => this.isFinal },
       pass: (leader, data) => {
         if (this.takes) this.passed.push({ leader, sequences: data.map((one) => readEntryHead(one).sequence) });
         return this.takes;
@@ -112,6 +114,20 @@ describe('writes of this node', () => {
     expect(node.errors).toHaveLength(2);
     expect(node.writes.applied(1, 5000)).toBe(false);
     expect(node.writes.pending.count).toBe(0);
+  });
+
+  it('get their error only when no leader can append them, or their place is taken', () => {
+    const node = new Node();
+    node.isFinal = false;
+    node.add(2);
+    node.writes.pass(0, 'b');
+    node.writes.expire(1, () => '');
+    expect(node.errors).toEqual([]);
+    node.writes.applied(1, 2);
+    expect(node.errors).toHaveLength(1);
+    node.isFinal = true;
+    node.writes.sendRefusals();
+    expect(node.errors).toHaveLength(2);
   });
 
   it('get an unknown outcome if a loaded snapshot covers them', () => {

@@ -11,7 +11,11 @@ function askWith(failures: Readonly<Record<string, Error>>): Promise<void> {
   const callNode = async ({ name }: { readonly name: string }) =>
     name in failures ? Promise.reject(failures[name]) : 'OK';
   const view = { groups } as unknown as View;
-  return assertOthersAgree({ links: { callNode } } as unknown as OwnGroup, view, view.groups[0] as GroupView);
+  return assertOthersAgree(
+    { links: { callNode, times: { answerMs: 1000 } } } as unknown as OwnGroup,
+    view,
+    view.groups[0] as GroupView,
+  );
 }
 
 it('one node that reaches a group keeps it from being forgotten', async () => {

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { Liveness } from '../../../../../src/coordinator/partition/links/liveness.js';
 import { SilenceWatch, type Wait } from '../../../../../src/coordinator/partition/links/silence.js';
 
 interface Story {
@@ -7,6 +8,7 @@ interface Story {
   readonly leads?: boolean;
   readonly answers?: boolean;
   readonly isRelay?: boolean;
+  readonly stallMs?: number;
   readonly dialMs?: number;
   readonly bytesPerReview?: number;
 }
@@ -19,14 +21,17 @@ async function play({
   answers = false,
   isRelay = false,
   dialMs = 1,
+  stallMs = 0,
   bytesPerReview = 0,
 }: Story) {
   let review = 0;
   const ended: number[] = [];
+  const liveness = new Liveness(() => review * 100 + (review > 3 ? stallMs : 0), 100);
   const watch = new SilenceWatch({
+    liveness,
     leads: () => (review === 0 ? led : leads),
-    probe: () => (answers ? Promise.resolve(true) : new Promise(() => {})),
-    limitMs: () => 800,
+    probe: (address) => (answers ? liveness.noteAnswer(address) : liveness.noteAsked(address)),
+    times: () => ({ replacedMs: 800, unreachableMs: 2100 }),
   });
   const common = { address: { host: 'node', port: 1 }, dialMs, end: () => ended.push(review) };
   watch.add({ ...common, isReplaceable: isRelay, wait: () => wait, bytesRead: () => review * bytesPerReview });
@@ -41,7 +46,9 @@ it.each<[string, Story, number[]]>([
   ['a distant one', { dialMs: 700 }, [16, 16]],
   ["a silent follower with clients' requests", { led: false, isRelay: true }, [10, 10]],
   ['a follower that was asked on purpose', { led: false }, []],
-  ['a leader that nobody has replaced', { leads: true }, []],
+  ['a leader that nobody has replaced', { leads: true }, [23, 23]],
+  ['one that a client is blocked at, and leads', { leads: true, wait: 'patient' }, []],
+  ['a former leader, while this node is stalled', { stallMs: 60_000 }, [10, 10]],
   ['a leader that has handed over', { answers: true }, []],
   ['one that sends a long reply', { bytesPerReview: 1 }, []],
 ])('%s', async (_, story, ended) => {

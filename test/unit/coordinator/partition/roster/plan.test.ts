@@ -3,7 +3,7 @@ import { firstMap } from '../../../../../src/coordinator/partition/protocol/map.
 import { firstRoster, nextRoster } from '../../../../../src/coordinator/partition/roster/plan.js';
 
 const reportOf = (name: string, logs: string[]) =>
-  ({ self: { id: name, name }, logs, leads: logs, awaited: [], replicas: 1 }) as never;
+  ({ self: { id: name, name }, logs, leads: logs, awaited: [], replicas: 1, listed: 3 }) as never;
 
 it('gives up a new group only if its node is down, or has not begun it for long', () => {
   const [a, b, c] = [reportOf('a', ['old']), reportOf('b', []), reportOf('c', [])];
@@ -18,7 +18,7 @@ it('gives up a new group only if its node is down, or has not begun it for long'
     applicants: [],
     map,
     recent: ['new'],
-    listed: 3,
+    stopped: [],
   };
   const lostIn = (changes: object) => nextRoster({ ...picture, ...changes } as never)?.lost;
   expect(lostIn({})).toBeUndefined();

@@ -47,12 +47,18 @@ function bundleOf(requests: string): string {
   return head.toString('latin1') + requests;
 }
 
-function setUp(reachable = Number.POSITIVE_INFINITY) {
+function setUp(reachable = Number.POSITIVE_INFINITY, outcomes = Promise.resolve()) {
   const peers: Peer[] = [];
   const onLongReply = vi.fn();
   const connect = async () =>
     peers.length < reachable ? (peers[peers.push(new Peer()) - 1] as unknown as Socket) : undefined;
-  const relay = new Relay({ protocol: PROTOCOL_RESP2, elapsed: () => 0, connect, onLongReply });
+  const relay = new Relay({
+    protocol: PROTOCOL_RESP2,
+    elapsed: () => 0,
+    connect,
+    onLongReply,
+    awaitOutcomes: () => outcomes,
+  });
   /** Returns the replies, which fill in as they arrive. */
   const send = (requests: string, sender = {} as Connection): string[] => {
     const replies: string[] = [];
@@ -87,10 +93,32 @@ test('after a break, asks again only the reads that no write of their client fol
   first.say(':1\r\n$4\r\nha');
   first.destroy();
   const second = await peer(1);
-  expect(second.received).toBe('bcg');
-  second.say('$2\r\no');
-  second.say('k\r\n:3\r\n:7\r\n');
+  expect(second.received).toBe('gbc');
+  second.say(':7\r\n$2\r\no');
+  second.say('k\r\n:3\r\n');
   expect([reads, before, writes]).toEqual([[':1\r\n', '$2\r\nok\r\n', ':3\r\n'], [DOWN], [DOWN, UNKNOWN, ':7\r\n']]);
+});
+
+test('holds the error and the later requests of a writer while its write may still take effect', async () => {
+  let end = () => {};
+  const { send, peer } = setUp(
+    2,
+    new Promise((resolve) => {
+      end = resolve;
+    }),
+  );
+  const writer = {} as Connection;
+  const lost = send('A', writer);
+  const first = await peer(0);
+  send('B', writer);
+  first.destroy();
+  send('C', writer);
+  send('D');
+  const second = await peer(1);
+  expect([second.received, lost]).toEqual(['D', []]);
+  end();
+  await waitFor(() => second.received !== 'D');
+  expect([second.received, lost]).toEqual(['DBC', [UNKNOWN]]);
 });
 
 test('passes on only whole replies of a whole exchange, wherever the link breaks', async () => {

@@ -1,0 +1,34 @@
+/**
+ * Holds the proposals of a leader that was replaced without handing over. Other groups may have answered the writes that
+ * they had forwarded to it with errors, so those must not follow it into a later term.
+ *
+ * Next: `endAll` in partition/links/incoming.ts, whose answers come back to `takeDeposal` in driver.ts.
+ */
+import type { FromConsensus } from '../../rings/messages/consensus.js';
+import { PROBE_TICKS } from '../../rings/messages/trouble.js';
+import type { RaftNode } from '../raft/node.js';
+
+export class Deposal {
+  readonly #handOverMs: number;
+  readonly #post: (message: FromConsensus) => void;
+  /** The term that this node has led, until it knows the leader of a later one. */
+  #ledTerm = Number.POSITIVE_INFINITY;
+  /** How many deposals the acceptor has yet to finish. */
+  open = 0;
+  handedOverAt = Number.NEGATIVE_INFINITY;
+
+  constructor(tickMs: number, post: (message: FromConsensus) => void) {
+    this.#handOverMs = PROBE_TICKS * tickMs;
+    this.#post = post;
+  }
+
+  /** Call in each round in which there is a leader. */
+  mayPass({ role, term }: Pick<RaftNode, 'role' | 'term'>, now: number): boolean {
+    if (term > this.#ledTerm && now - this.handedOverAt > this.#handOverMs) {
+      this.open++;
+      this.#post({ type: 'deposed' });
+    }
+    this.#ledTerm = role === 'leader' ? term : Number.POSITIVE_INFINITY;
+    return this.open === 0;
+  }
+}

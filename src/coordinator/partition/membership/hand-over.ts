@@ -1,0 +1,118 @@
+/**
+ * Gives away the bins of a node that stops with the only copy of their keys in its memory. Each move sends the hottest keys
+ * first, and forgets those for which there is no time or no room. If it fails, the others take the bins as after a crash.
+ */
+import { setTimeout as after } from 'node:timers/promises';
+import { monotonic } from '../../../base/system/clocks.js';
+import { partingMove, roomOf } from '../plan/drain.js';
+import { type GroupView, isOrphan, upGroups } from '../plan/view.js';
+import { binsOf, type GroupId } from '../protocol/map.js';
+import type { GroupState } from '../protocol/state.js';
+import { currentView, type MembershipParts, type OwnGroup } from './own-group.js';
+
+/** The part of the time that is for copying. The rest is for the last changes, and for telling the other nodes. */
+const COPY_PART = 0.8;
+/** A target gets no keys after the first number of failed moves, and no bins after the second. */
+const FAILURES_WITH_KEYS = 3;
+const FAILURES_MAX = 5;
+const POLL_MS = 5;
+
+export class HandOver {
+  readonly #parts: MembershipParts;
+  readonly #own: OwnGroup;
+  /** By target: its failed moves, and how many bytes it may still have room for. */
+  readonly #failures = new Map<GroupId, { readonly count: number; readonly bytes: number }>();
+  #isOver = false;
+  #hasLeftKeys = false;
+
+  constructor(parts: MembershipParts, own: OwnGroup) {
+    this.#parts = parts;
+    this.#own = own;
+  }
+
+  /** Resolves within `limitMs`, to whether the group has retired. */
+  async run(limitMs: number): Promise<boolean> {
+    const { log } = this.#parts;
+    const began = monotonic();
+    const problem = await Promise.race([
+      this.#giveAll(began + COPY_PART * limitMs).catch((error: Error) => error.message),
+      this.#watch(began + limitMs),
+    ]);
+    this.#isOver = true;
+    const ms = Math.round(monotonic() - began);
+    if (problem !== undefined)
+      log.notice('This node stops without handing all its slots over', { reason: problem, ms });
+    else
+      log.notice(`This node has handed its slots over, with ${this.#hasLeftKeys ? 'the hottest' : 'all'} keys`, { ms });
+    return problem === undefined;
+  }
+
+  async #watch(until: number): Promise<string> {
+    await this.#waitWhile(() => monotonic() < until && this.#own.standing.incarnation?.hasLease === true);
+    return monotonic() < until ? 'it has no lease' : 'shutdown-timeout is too short';
+  }
+
+  async #waitWhile(holds: () => boolean): Promise<void> {
+    while (!this.#isOver && holds()) await after(POLL_MS);
+  }
+
+  get #state(): GroupState {
+    return this.#own.state as GroupState;
+  }
+
+  async #giveAll(until: number): Promise<undefined> {
+    const own = this.#own;
+    await own.propose({ type: 'drain', node: this.#parts.config.current.nodeId, isDraining: true });
+    while (!this.#isOver) {
+      await this.#endOtherMoves();
+      if (binsOf(this.#state.map, this.#state.id).length === 0) break;
+      await this.#giveSome(until);
+    }
+    await own.propose({ type: 'retire' });
+    await this.#briefly(own.gossip.push([this.#state.id]));
+  }
+
+  /** A silent node must not use up the time. */
+  #briefly(work: Promise<unknown>): Promise<unknown> {
+    return Promise.race([work, after(this.#own.links.times.replacedMs, undefined, { ref: false })]);
+  }
+
+  /** The balancer's moves keep their groups busy, and may last longer than this node has. */
+  async #endOtherMoves(): Promise<void> {
+    const own = this.#own;
+    await this.#briefly(own.gossip.askAll());
+    const sources = upGroups(currentView(this.#parts, own)).filter((group) => !isOrphan(group));
+    const cancelled = sources.flatMap(({ id, report }) =>
+      report?.isExporting ? own.links.callGroup(id, ['GROUP', 'CANCEL', report.exports], { purpose: 'balance' }) : [],
+    );
+    await this.#briefly(Promise.allSettled(cancelled));
+    const { incoming, outgoing } = this.#state;
+    if (incoming !== undefined) await own.moves.importer.decide(incoming, false);
+    // A sealed move ends by itself.
+    if (outgoing !== undefined) await own.propose({ type: 'cancel', number: outgoing.number }).catch(() => {});
+    await this.#waitWhile(() => own.moves.mover.isBusy);
+  }
+
+  async #giveSome(until: number): Promise<void> {
+    const own = this.#own;
+    const { mover } = own.moves;
+    const groups = upGroups(currentView(this.#parts, own));
+    const source = groups.find(({ id }) => id === this.#state.id) as GroupView;
+    const isFit = ({ id }: GroupView): boolean =>
+      own.gossip.heardOf(id).error === '' && (this.#failures.get(id)?.count ?? 0) < FAILURES_MAX;
+    const targets = groups.filter((group) => !isOrphan(group) && isFit(group));
+    if (targets.length === 0) throw new Error('no other node takes them');
+    const { to, bins } = partingMove(source, targets);
+    const target = targets.find(({ id }) => id === to) as GroupView;
+    if (target.report?.isImporting === true) return after(10 * POLL_MS);
+    const { count = 0, bytes = roomOf(target) } = this.#failures.get(to) ?? {};
+    const size = (source.report?.bins ?? []).reduce((sum, load) => sum + (bins.includes(load.bin) ? load.bytes : 0), 0);
+    // Keys that are too new to be measured must get time too.
+    const ms = (until - monotonic()) * Math.max((size + 1) / (source.bytes + 1), 1 / (2 * targets.length));
+    await own.move(to, bins, { ms, bytes: count < FAILURES_WITH_KEYS ? bytes : 0 });
+    await this.#waitWhile(() => mover.isBusy);
+    const { phase, error = '', sentBytes = 0, isCut = false } = mover.reports.at(-1) ?? {};
+    if (phase === 'done') this.#hasLeftKeys ||= isCut;
+    else this.#failures.set(to, { count: count + 1, bytes: error.includes('OOM') ? sentBytes / 2 : bytes });
+  }
+}

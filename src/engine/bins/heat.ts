@@ -1,0 +1,31 @@
+/** How much a key that moves has been in use: which keys go first, and what the target's eviction knows of them. */
+import { accessClock, clockDistance, COUNT_MASK, COUNT_ONE, flagsOf, MAIN } from "../keyspace/item";
+import { TRANSFER_HEAT } from "../layout/transfer";
+
+export const RANKS: u8 = 3;
+/** A key that was written this shortly before an export may be a session that is yet to be read. */
+const RECENT_SECONDS: u32 = 60;
+/** Longer than an export lasts, and far shorter than the access clock's period. */
+const EXPORT_SECONDS: u32 = 4096;
+
+function isUsedSince(item: usize, clock: u32): bool {
+  return clockDistance(clock, accessClock(item)) < EXPORT_SECONDS;
+}
+
+/** Whether this pass of an export that began at the access clock `since` returns the item. Some pass does. */
+export function isDueInPass(item: usize, pass: u8, since: u32): bool {
+  const uses = (flagsOf(item) & COUNT_MASK) / COUNT_ONE;
+  const rank: u8 = uses > 1 ? 0 : uses == 1 || isUsedSince(item, since - RECENT_SECONDS) ? 1 : 2;
+  // Only a use raises a rank, perhaps to that of an earlier pass. The threads' clocks may differ by a second.
+  return rank == pass || (pass == RANKS - 1 && (flagsOf(item) & (COUNT_MASK | MAIN)) != 0 && isUsedSince(item, since - 1));
+}
+
+export function describeHeat(record: usize, item: usize): void {
+  if (MAIN != 4 * COUNT_ONE) ERROR("TRANSFER_HEAT is a stored format.");
+  store<u8>(record, (flagsOf(item) & (COUNT_MASK | MAIN)) / COUNT_ONE, TRANSFER_HEAT);
+}
+
+/** COUNT_MASK and MAIN of the key's item at its source. */
+export function heatOf(record: usize): u32 {
+  return (<u32>load<u8>(record, TRANSFER_HEAT) * COUNT_ONE) & (COUNT_MASK | MAIN);
+}
