@@ -29,8 +29,15 @@ export async function infoField(node: ClusterNode, section: string, name: string
   return new RegExp(`^${name}:(.*?)\r?$`, 'm').exec(String(await ask(node, 'INFO', section)))?.[1];
 }
 
+export const toleratedAt = async (node: ClusterNode) =>
+  Number(await infoField(node, 'cluster', 'cluster_tolerated_failures'));
+
 export class Diskless {
   readonly nodes: ClusterNode[] = [];
+  /** Configured like the others, but in no list. */
+  readonly spares: ClusterNode[] = [];
+  /** The `node-id`s that differ from a node's `id`. */
+  readonly #names = new Map<ClusterNode, string>();
   /** With proxies: one for each ordered pair of nodes and each port. */
   readonly links: Link[] = [];
   readonly directory = mkdtempSync(join(tmpdir(), 'ringshard-diskless-'));
@@ -42,19 +49,57 @@ export class Diskless {
   }
 
   /** Does not start the nodes. */
-  static async make(size: number, shape: Shape, options: Options = {}, hasProxies = false): Promise<Diskless> {
+  static async make(
+    size: number,
+    shape: Shape,
+    options: Options = {},
+    hasProxies = false,
+    spares = 0,
+  ): Promise<Diskless> {
     const cluster = new Diskless(shape);
     const { nodes, directory } = cluster;
-    for (let i = 0; i < size; i++) nodes.push(await ClusterNode.make('abcdefg'[i] as string, directory));
+    for (let i = 0; i < size + spares; i++) nodes.push(await ClusterNode.make('abcdefghi'[i] as string, directory));
     const peers = nodes.map(({ id, ports }) => `${id}=127.0.0.1:${ports.peer}`).join(',');
     for (const node of nodes) {
-      const partitioned = { replicas: shape, join: nodes.map(addressOf).join(','), 'cluster-port': node.ports.peer };
+      const partitioned = {
+        replicas: shape,
+        join: nodes.slice(0, size).map(addressOf).join(','),
+        'cluster-port': node.ports.peer,
+      };
       const own = { 'cluster-storage': 'memory', shards: 1, ...(shape !== 'peers' && partitioned), ...options };
       mkdirSync(node.directory);
       node.configure(shape === 'peers' ? peers : '', own);
       if (hasProxies) await cluster.#addProxies(node);
     }
+    cluster.spares.push(...nodes.splice(size));
     return cluster;
+  }
+
+  /** Gives all nodes a list of the present ones and of `stale`, also for their next start. */
+  async setLists(stale: readonly ClusterNode[] = []): Promise<void> {
+    const list = [...this.nodes, ...stale].map(addressOf).join(',');
+    for (const node of this.nodes) {
+      node.override({ join: list });
+      if (node.isAwake) await ask(node, 'CONFIG', 'SET', 'join', list);
+    }
+  }
+
+  /** Starts a spare node, under the name of the `replaced` one if there is any. */
+  async grow(replaced?: ClusterNode): Promise<void> {
+    const node = this.spares.shift() as ClusterNode;
+    const nameOf = (one: ClusterNode) => this.#names.get(one) ?? one.id;
+    const names = [nameOf(replaced ?? node), nameOf(node)] as const;
+    this.#names.set(node, names[0]).set(replaced ?? node, names[1]);
+    node.override({ 'node-id': names[0] });
+    this.nodes.push(node);
+    await this.setLists();
+    node.start();
+  }
+
+  /** Stops a node, and leaves the lists as they are. */
+  async remove(node: ClusterNode): Promise<void> {
+    await node.terminate();
+    this.spares.push(...this.nodes.splice(this.nodes.indexOf(node), 1));
   }
 
   async #addProxies(from: ClusterNode): Promise<void> {
@@ -110,8 +155,8 @@ export class Diskless {
     await waitFor(async () => (await Promise.all(nodes.map(serves))).every(Boolean), TIMEOUT_MS);
   }
 
-  /** Waits until every node votes, and the groups have equal shares of the slots. */
-  async settle(nodes: readonly ClusterNode[] = this.nodes): Promise<this> {
+  /** Waits until every node votes, and the groups have shares of the slots that differ by at most `bins`. */
+  async settle(nodes: readonly ClusterNode[] = this.nodes, bins = 3): Promise<this> {
     const shape = this.#shape;
     const isSettled = async (node: ClusterNode) => {
       if (shape === 'peers') {
@@ -119,14 +164,20 @@ export class Diskless {
         return info.includes('raft_ready:1') && !/role[:=]learner|connected=0/.test(info);
       }
       const { groups, isSeating } = await statusOf(node);
-      const voters = groups.map((group) => group.nodes.filter((one) => one.role !== 'learner' && one.isConnected));
-      const shares = groups.map(({ slots }) => slots.reduce((sum, [first, last]) => sum + last + 1 - first, 0));
+      // A cluster that has shrunk to one group goes on listing the others.
+      const owners = groups.filter(({ slots }) => slots.length !== 0);
+      const voters = (nodes.length > shape ? groups : owners).map((group) =>
+        group.nodes.filter((one) => one.role !== 'learner' && one.isConnected),
+      );
+      const shares = (nodes.length > shape ? groups : owners).map(({ slots }) =>
+        slots.reduce((sum, [first, last]) => sum + last + 1 - first, 0),
+      );
       return (
         !isSeating &&
         groups.every(({ isUp, isMoving }) => isUp && !isMoving) &&
         voters.every(({ length }) => length === Math.min(shape, nodes.length)) &&
         new Set(voters.flat().map(({ clientAddress }) => clientAddress)).size === nodes.length &&
-        Math.max(...shares) - Math.min(...shares) <= 3 * SLOTS_PER_BIN
+        Math.max(...shares) - Math.min(...shares) <= bins * SLOTS_PER_BIN
       );
     };
     await waitFor(async () => {
@@ -148,7 +199,7 @@ export class Diskless {
   }
 
   outputs(): string {
-    return this.nodes.map(({ id, output }) => `--- node ${id}\n${output}`).join('\n');
+    return [...this.nodes, ...this.spares].map(({ id, output }) => `--- node ${id}\n${output}`).join('\n');
   }
 
   async end(): Promise<void> {

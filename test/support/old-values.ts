@@ -10,6 +10,8 @@ export interface CacheOperation {
   readonly start: number;
   /** Infinity if the outcome is unknown. */
   end: number;
+  /** When a write got an error from the server. It may still become visible, but not after a later write. */
+  failedAt?: number;
 }
 
 const show = ({ isRead, value, start, end }: CacheOperation) =>
@@ -27,6 +29,11 @@ export function findOldValue(history: readonly CacheOperation[]): string | undef
   return undefined;
 }
 
+/** Whether the value of `write` is gone for good once `other` has ended. */
+function replaces(other: CacheOperation, { value, failedAt = Infinity }: CacheOperation, storedBy: number): boolean {
+  return other.value !== value && (other.start > storedBy || (!other.isRead && other.start > failedAt));
+}
+
 function findInKey(operations: readonly CacheOperation[]): string | undefined {
   /** By value: where its write is, when it had certainly been stored, and its last read. */
   const values = new Map<string, { position: number; storedBy: number; last?: CacheOperation }>();
@@ -38,10 +45,10 @@ function findInKey(operations: readonly CacheOperation[]): string | undefined {
     if (known === undefined) return `the ${show(read)} has no write`;
     Object.assign(known, { storedBy: Math.min(known.storedBy, read.end), last: read });
   }
-  for (const [value, { position, storedBy, last }] of values) {
+  for (const { position, storedBy, last } of values.values()) {
     for (let i = position; last !== undefined && (operations[i]?.start ?? Infinity) < last.start; i++) {
       const other = operations[i] as CacheOperation;
-      if (other.value !== value && other.start > storedBy && other.end < last.start)
+      if (replaces(other, operations[position] as CacheOperation, storedBy) && other.end < last.start)
         return `the ${show(last)} is old after the ${show(other)}`;
     }
   }

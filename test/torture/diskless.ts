@@ -1,26 +1,36 @@
 /**
  * Torture for `cluster-storage memory`. Any nodes may fail, and no client may see an old value. After a round that has
- * troubled only one node, nothing may be lost either, unless keys have one copy. The cluster must always heal by itself.
+ * troubled only one node, nothing may be lost either, unless keys have one copy. The cluster must always heal by itself,
+ * and then be balanced and have a node to spare. Its memory is full, of keys that may be evicted.
  */
 import { readdirSync } from 'node:fs';
 import { ClusterNode } from '../support/cluster/node.js';
 import { QUICK_FAILOVER } from '../support/cluster/tick.js';
-import { Diskless, type Shape } from '../support/diskless.js';
+import { Diskless, type Shape, toleratedAt } from '../support/diskless.js';
 import { type CacheOperation, findOldValue } from '../support/old-values.js';
 import { Random } from '../support/random.js';
-import type { RawClient } from '../support/raw-client.js';
+import { type RawClient, request } from '../support/raw-client.js';
 import { CHECKED_MAIN } from '../support/server-process.js';
 import { sleep, soon, waitFor } from '../support/wait.js';
+import { STEPS } from './operator.js';
 import { ALARMS, type TortureOptions } from './torture.js';
 
 const KEYS = 24;
 /** Keys that are written before a round and read after it. Together they outgrow the log's tail. */
 const WITNESSES = 400;
 const WITNESS_BYTES = 4000;
-const ANSWER_MS = 2500;
+/** Longer than a node takes to answer with an error. */
+const ANSWER_MS = 6000;
+const MEMORY = 16 * 1024 ** 2;
+const BALLAST = 'x'.repeat(900);
+/** The hot keys and the witnesses weigh on some bins. */
+const UNEVEN_BINS = 16;
 const OPTIONS = {
   ...QUICK_FAILOVER,
   shards: 2,
+  maxmemory: MEMORY,
+  'maxmemory-policy': 'volatile-lru',
+  'shutdown-timeout': 60,
   'cluster-write-timeout': 1500,
   'log-cache-size': '1mb',
   'cluster-compare-interval': 2,
@@ -63,11 +73,11 @@ export async function tortureWithoutDisks(options: TortureOptions, shape: Shape)
   const total = { rounds: 0, faults: 0, hits: 0, operations: 0, kept: 0, forgotten: 0, snapshots: 0 };
   const random = new Random(seed);
   ClusterNode.defaultMain = CHECKED_MAIN;
-  const cluster = await Diskless.make(nodes, shape, OPTIONS, true);
+  const cluster = await Diskless.make(nodes, shape, OPTIONS, true, shape === 'peers' ? 0 : 2);
   const until = Date.now() + options.forMs;
   let history: CacheOperation[] = [];
   try {
-    await cluster.heal();
+    await (await cluster.heal()).settle();
     for (; total.rounds < options.rounds && (total.rounds === 0 || Date.now() < until); total.rounds++) {
       const before = history.length;
       const faults = await playRound(cluster, shape, random, options, history, total);
@@ -104,8 +114,12 @@ async function playRound(
   history: CacheOperation[],
   total: DisklessResult,
 ): Promise<string> {
-  const victim = random.chance(0.4) ? random.pick(cluster.nodes) : undefined;
-  const mustKeep = victim !== undefined && (shape === 'peers' || shape >= 3);
+  const step =
+    shape !== 'peers' && cluster.nodes.length >= 3 && random.chance(0.5) ? random.pick(Object.keys(STEPS)) : undefined;
+  const victim = step === undefined && random.chance(0.4) ? random.pick(cluster.nodes) : undefined;
+  const faults = step === undefined ? random.between(1, 3) : random.below(3);
+  const mustKeep = faults === 0 || (victim !== undefined && (shape === 'peers' || shape >= 3));
+  await fillUp(cluster, shape);
   const mark = String(total.rounds).padEnd(WITNESS_BYTES, '.');
   await eachWitness(cluster, (client, key) => client.call('SET', key, mark).then((reply) => reply === 'OK'));
   const running = { isOn: true };
@@ -114,7 +128,12 @@ async function playRound(
   );
   const done: string[] = [];
   try {
-    for (let n = random.between(1, 3); n > 0; n--, total.faults++) {
+    if (step !== undefined) {
+      const node = random.pick(cluster.nodes);
+      done.push(`${node.id} ${step}`);
+      await STEPS[step]?.(cluster, node);
+    }
+    for (let n = faults; n > 0; n--, total.faults++) {
       const first = victim ?? random.pick(cluster.nodes);
       const nodes = cluster.nodes.filter((node) => node === first || (victim === undefined && random.chance(0.35)));
       const name = random.pick(Object.keys(FAULTS));
@@ -122,7 +141,10 @@ async function playRound(
       await FAULTS[name]?.(cluster, nodes, random);
       await sleep(random.between(faultMs / 8, 2 * faultMs));
     }
-    await cluster.heal();
+    await (await cluster.heal()).settle(cluster.nodes, UNEVEN_BINS);
+    await waitFor(
+      async () => cluster.nodes.length < 3 || !(await Promise.all(cluster.nodes.map(toleratedAt))).includes(0),
+    );
     await sleep(1000);
     let lost = 0;
     await eachWitness(cluster, async (client, key) => {
@@ -142,6 +164,20 @@ async function playRound(
     running.isOn = false;
     await Promise.all(work);
   }
+}
+
+async function fillUp(cluster: Diskless, shape: Shape): Promise<void> {
+  const count = (MEMORY * (shape === 'peers' ? 1 : cluster.nodes.length / shape)) / BALLAST.length;
+  const client = await (cluster.nodes[0] as ClusterNode).open();
+  for (let first = 0; first < count; first += 500) {
+    client.send(
+      Buffer.concat(
+        Array.from({ length: 500 }, (_, i) => request('SET', `ballast:${first + i}`, BALLAST, 'EX', 36_000)),
+      ),
+    );
+    await client.replies(500);
+  }
+  client.close();
 }
 
 /** Repeats `act` for each key until it succeeds. */
@@ -179,11 +215,13 @@ async function runClient(
     try {
       client ??= await node.open();
       const start = performance.now();
-      const write = { key, isRead: false, value, start, end: Number.POSITIVE_INFINITY };
+      const write: CacheOperation = { key, isRead: false, value, start, end: Number.POSITIVE_INFINITY };
       if (kind !== 'GET') history.push(write);
       const reply = await soon(client.call(kind, ...words), ANSWER_MS);
-      if (String(reply).startsWith('-')) await sleep(20);
-      else if (kind !== 'GET') write.end = performance.now();
+      if (String(reply).startsWith('-')) {
+        write.failedAt = performance.now();
+        await sleep(20);
+      } else if (kind !== 'GET') write.end = performance.now();
       else
         history.push({
           key,

@@ -51,6 +51,23 @@ describe.each(SEEDS)('the balancer, seed %i', (seed) => {
     ).toBeLessThan(0.85 * GIB);
   });
 
+  it('gives full caches equal slots after a loss, a drain and a new group, and then rests', () => {
+    const world = Object.assign(new World(seed), { evicts: true });
+    const [a = '', b = '', c = ''] = Array.from({ length: 5 }, () => world.add(256 * MIB));
+    world.run(120);
+    for (const step of [() => world.lose(a, b), () => world.drain(c), () => world.add(256 * MIB)]) {
+      step();
+      world.run(30);
+      const counts = world.ids
+        .map((id) => binsOf(world.map, id).filter((bin) => bin < SLOT_BINS).length)
+        .filter(Boolean);
+      expect(Math.max(...counts) / Math.min(...counts)).toBeLessThan(1.2);
+      world.run(120);
+      expect(world.run(120)).toEqual([]);
+    }
+    expect(binsOf(world.map, c)).toEqual([]);
+  });
+
   it('evens out skewed bins, and then rests in spite of noise', () => {
     const world = settled(seed, 5, 4 * GIB, ({ random }) => (random.chance(0.1) ? 5 : random.between(20, 100) / 100));
     world.noise = 0.3;

@@ -15,7 +15,7 @@ import {
   withGroup,
 } from '../../../src/coordinator/partition/protocol/map.js';
 import type { GroupReport, MoveReport } from '../../../src/coordinator/partition/protocol/report.js';
-import { BINS } from '../../../src/engine/layout/bins.js';
+import { BINS, SLOT_BINS } from '../../../src/engine/layout/bins.js';
 import { NOWHERE } from '../../../src/rings/messages/client-address.js';
 import { Random } from '../../support/random.js';
 
@@ -49,6 +49,8 @@ export class World {
   readonly silent = new Set<string>();
   /** How far a reported rate of requests may be off. */
   noise = 0;
+  /** The groups are full caches: each bin's size tends to an equal part of its group's memory. */
+  evicts = false;
   now = 0;
   map!: ClusterMap;
   readonly #members = new Map<string, Member>();
@@ -101,7 +103,24 @@ export class World {
     return this.moves.slice(before);
   }
 
+  /** Ends a group, and gives its bins to another without their keys. */
+  lose(id: string, heir: string): void {
+    for (const bin of binsOf(this.map, id)) Object.assign(this.loads[bin] as Load, { bytes: 0, keys: 0 });
+    const claims = this.map.claims.map((claim) => (claim.owner === id ? { ...claim, owner: heir } : claim));
+    this.map = { ...this.map, claims, groups: this.map.groups.filter((group) => group.id !== id) };
+  }
+
+  #refill(id: string, { maxBytes }: Member): void {
+    const loads = binsOf(this.map, id).flatMap((bin) => (bin < SLOT_BINS ? (this.loads[bin] as Load) : []));
+    const kept = Math.min(1, (0.99 * maxBytes) / this.sum(id, 'bytes'));
+    for (const load of loads) {
+      load.bytes = kept * load.bytes + (0.01 * maxBytes) / loads.length;
+      load.keys = load.bytes / 200;
+    }
+  }
+
   #tick(): void {
+    if (this.evicts) for (const [id, member] of this.#members) this.#refill(id, member);
     for (const { move } of this.#running.filter(({ until }) => until <= this.now)) this.#end(move);
     for (const [i, [id, member]] of [...this.#members].entries()) {
       if ((this.now / TICK_MS + i) % 2 === 0) member.report = this.#reportOf(id, member);
@@ -151,6 +170,7 @@ export class World {
     });
     return {
       ...{ group, leader: group, exports: moves.length, maxBytes, bins, nodes: [], moves: moves.slice(-16) },
+      evicts: this.evicts,
       isExporting: this.#running.some(({ move }) => move.from === group),
       isImporting: this.#running.some(({ move }) => move.to === group),
     };

@@ -8,13 +8,14 @@ const CANARY_SEEDS = 300;
 const TIMEOUT_MS = 600_000;
 
 it(`serves no old value, and heals, in ${RUNS} runs`, { timeout: TIMEOUT_MS }, async () => {
-  const sum = { hits: 0, restarts: 0, forgotten: 0 };
+  const sum = { hits: 0, restarts: 0, forgotten: 0, steps: 0 };
   for (let run = 0; run < RUNS; run++) {
     const counts = await playDiskless(SEED * RUNS + run);
-    for (const name of ['hits', 'restarts', 'forgotten'] as const) sum[name] += counts[name];
+    for (const name of ['hits', 'restarts', 'forgotten', 'steps'] as const) sum[name] += counts[name];
   }
   expect(sum.hits).toBeGreaterThan(100 * RUNS);
   expect(sum.restarts).toBeGreaterThan(3 * RUNS);
+  expect(sum.steps).toBeGreaterThan(RUNS);
   expect(sum.forgotten).toBeGreaterThan(RUNS);
 });
 
@@ -25,10 +26,10 @@ it.each([6, 7])('is deterministic for seed %i', async (seed) => {
 it.each(Object.entries(DISKLESS_CANARIES))(
   'detects the injected bug %s',
   { timeout: TIMEOUT_MS },
-  async (name, { firstSeed = 1 }) => {
+  async (name, { firstSeed = 1, symptom }) => {
     const playAll = async () => {
       for (let seed = firstSeed; seed < firstSeed + CANARY_SEEDS; seed++) await playDiskless(seed, name);
     };
-    await expect(playAll()).rejects.toThrow(DisklessFailure);
+    await expect(playAll()).rejects.toThrow(symptom ?? DisklessFailure);
   },
 );

@@ -5,6 +5,7 @@
 import { AdminJobs } from '../../../src/consensus/group/admin.js';
 import { Founding } from '../../../src/consensus/group/founding.js';
 import { Incarnation } from '../../../src/coordinator/partition/roster/incarnation.js';
+import { Operator } from './operator.js';
 import { PeerProcess } from './peers.js';
 import { RosterProcess } from './roster.js';
 import { World } from './world.js';
@@ -22,9 +23,13 @@ interface Canary {
   readonly shape: 'peers' | 'roster';
   /** Where a search for it begins, if few seeds show it. */
   readonly firstSeed?: number;
+  /** What the failure must say, if not any will do. */
+  readonly symptom?: string;
   /** Without this, the simulated node has the bug. */
   readonly inject?: () => () => void;
 }
+
+const OLD_VALUE = 'is old after';
 
 /** Injected bugs. Each must be detected by some seed. */
 export const DISKLESS_CANARIES: Readonly<Record<string, Canary>> = {
@@ -59,11 +64,14 @@ export const DISKLESS_CANARIES: Readonly<Record<string, Canary>> = {
       ),
   },
   'logs-are-not-told-apart': { shape: 'peers' },
-  'takeover-without-waiting': { shape: 'roster', firstSeed: 37 },
-  'heir-keeps-old-keys': { shape: 'roster' },
+  'takeover-without-waiting': { shape: 'roster', firstSeed: 71, symptom: OLD_VALUE },
+  'heir-keeps-old-keys': { shape: 'roster', symptom: OLD_VALUE },
   'a-minority-begins-anew': { shape: 'roster' },
+  // The quorum falls with the members, whether or not the stopped nodes are known to be away.
+  'silence-taken-for-a-closed-port': { shape: 'roster', firstSeed: 30, symptom: OLD_VALUE },
   'lease-from-one-grant': {
     shape: 'roster',
+    symptom: OLD_VALUE,
     inject: () =>
       patch(
         Incarnation.prototype,
@@ -82,11 +90,15 @@ export async function playDiskless(seed: number, canary?: string): Promise<World
   const { shape = seed % 2 === 0 ? 'peers' : 'roster', inject } = DISKLESS_CANARIES[canary ?? ''] ?? {};
   const world = new World(seed, canary, [2, 3, 3, 3, 4, 5, 5]);
   const agreed = new Map<string, string>();
+  const operator = new Operator(world);
   const heal = inject?.();
   try {
     await world.play(
-      (name) => (shape === 'peers' ? new PeerProcess(world, name, agreed) : new RosterProcess(world, name)),
-      shape === 'roster',
+      (name) =>
+        shape === 'peers'
+          ? new PeerProcess(world, name, agreed)
+          : new RosterProcess(world, name, operator.listOf.bind(operator), operator.nodeIds.get(name)),
+      shape === 'roster' ? operator : undefined,
     );
     return world.counts;
   } catch (error) {

@@ -2,11 +2,14 @@
  * A node of a partitioned cluster with one copy of each key: the real roster, inheritance, moves and group state. Its
  * group's log commits at once, and its engine is the model of the simulation of groups.
  */
+import { Liveness } from '../../../src/coordinator/partition/links/liveness.js';
 import type { Change } from '../../../src/coordinator/partition/protocol/changes.js';
 import { Importer } from '../../../src/coordinator/partition/protocol/importer.js';
+import { checkOwners } from '../../../src/coordinator/partition/protocol/invariants.js';
 import {
   binsOf,
   type ClusterMap,
+  findGroup,
   firstMap,
   liveGroups,
   mergeMaps,
@@ -14,10 +17,11 @@ import {
 import { Mover } from '../../../src/coordinator/partition/protocol/mover.js';
 import type { GroupLog, Target } from '../../../src/coordinator/partition/protocol/ports.js';
 import { binRoutes, type GroupState } from '../../../src/coordinator/partition/protocol/state.js';
+import type { Failure } from '../../../src/coordinator/partition/roster/contacts.js';
 import type { Incarnation } from '../../../src/coordinator/partition/roster/incarnation.js';
 import { inherit, unsettledGroups } from '../../../src/coordinator/partition/roster/inheritance.js';
 import { Keeper } from '../../../src/coordinator/partition/roster/keeper.js';
-import type { Roster } from '../../../src/coordinator/partition/roster/roster.js';
+import type { Roster, RosterReply, RosterRequest } from '../../../src/coordinator/partition/roster/roster.js';
 import { ROUTE_HERE } from '../../../src/engine/layout/bins.js';
 import { type Entry, Machine } from '../groups/machine.js';
 import { USED_BINS } from '../groups/world.js';
@@ -25,6 +29,9 @@ import { Process, type World } from './world.js';
 
 const ROUND_MS = 250;
 const ANSWER_MS = 1500;
+/** The time in which a node that stops gives its bins away, and the keys that a node holds before it evicts. */
+const STOP_MS = 1000;
+const KEYS_MAX = 5;
 const NO_ANSWER = new Error('no answer');
 const ABSENT = new Error('absent');
 
@@ -47,8 +54,8 @@ class Group implements GroupLog {
     this.machine = new Machine({ sleep, canary: undefined });
     this.machine.apply({ kind: 'change', change: begin });
     const address = { ...addressOf(process.name), tlsPort: 0, hostname: '' };
-    const nodes = [{ name: process.name, peerAddress: '', address, isVoter: true }];
-    this.machine.apply({ kind: 'change', change: { type: 'describe', nodes, leader: process.name } });
+    const nodes = [{ name: process.nodeId, peerAddress: '', address, isVoter: true }];
+    this.machine.apply({ kind: 'change', change: { type: 'describe', nodes, leader: process.nodeId } });
     this.mover = new Mover({
       log: this,
       clock: { elapsed: process.now, wall: process.now, sleep },
@@ -75,7 +82,9 @@ class Group implements GroupLog {
   }
 
   hear(map: ClusterMap): void {
-    if (map.cluster === this.state.map.cluster) this.#heard = mergeMaps(this.map, map);
+    if (map.cluster !== this.state.map.cluster) return;
+    checkOwners(this.map, map);
+    this.#heard = mergeMaps(this.map, map);
   }
 
   propose(change: Change): Promise<void> {
@@ -94,7 +103,7 @@ class Group implements GroupLog {
 
   /** A command that needs the other node's lease. */
   call<T>(id: string, serve: (group: Group) => Promise<T>): Promise<T> {
-    const name = this.map.groups.find((group) => group.id === id)?.leader as string;
+    const name = this.map.groups.find((group) => group.id === id)?.nodes[0]?.address.host as string;
     return this.#process.call(name, async ({ group }) => {
       if (group?.state.id !== id || !group.incarnation.mayServe(id)) throw NO_ANSWER;
       return serve(group);
@@ -119,25 +128,26 @@ class Group implements GroupLog {
 export class RosterProcess extends Process {
   readonly keeper: Keeper;
   group: Group | undefined;
+  readonly nodeId: string;
+  isStopping = false;
   #hasFounded = false;
 
-  constructor(world: World, name: string) {
+  /** `name` is the address. */
+  constructor(world: World, name: string, listOf: (address: string) => string[], nodeId = name) {
     super(world, name);
+    this.nodeId = nodeId;
     this.keeper = new Keeper({
       ...{ roundMs: ROUND_MS, patienceMs: 10_000, replaceAfterMs: () => 0, now: this.now, randomId: this.randomId },
       leaseClock: this.now,
-      describe: () => ({ name, address: addressOf(name), options: {}, replicas: 1 }),
+      liveness: new Liveness(this.now, 300),
+      describe: () => ({ name: nodeId, address: addressOf(name), options: {}, replicas: 1 }),
       holdings: (incarnation) => {
         const logs = this.group?.incarnation === incarnation ? [this.group.state.id] : [];
         return { logs, leads: logs, home: logs[0] ?? '', awaited: [], isDrained: false };
       },
       map: () => this.group?.map,
-      listed: () => (world.canary === 'a-minority-begins-anew' ? [] : world.names.map(addressOf)),
-      call: ({ host }, request) =>
-        this.call(host, async ({ keeper }) => keeper.answer(request)).catch((error) => ({
-          kind: error === ABSENT ? 'absent' : 'silent',
-          reason: '',
-        })),
+      listed: () => (world.canary === 'a-minority-begins-anew' ? [] : listOf(name).map(addressOf)),
+      call: ({ host }, request) => this.#ask(host, request),
       notify: ({ type }) => {
         if (type === 'changed') return;
         this.#hasFounded = false;
@@ -149,6 +159,45 @@ export class RosterProcess extends Process {
       this.keeper.round();
       void Promise.allSettled(this.group === undefined ? [this.#findPlace()] : this.#review(this.group));
     });
+  }
+
+  async #ask(host: string, request: RosterRequest): Promise<RosterReply | Failure> {
+    const { world } = this;
+    const isClosed =
+      world.canary === 'silence-taken-for-a-closed-port' &&
+      this.keeper.incarnation.roster?.stopped?.some(({ address }) => address.host === host) === true;
+    if (world.isCut(this.name, host) && (isClosed || world.cutsAnswer)) return { kind: 'absent', reason: '', isClosed };
+    return this.call(host, async ({ keeper }) => keeper.answer(request)).catch((error) => ({
+      kind: error === ABSENT ? 'absent' : 'silent',
+      reason: '',
+      isClosed: error === ABSENT,
+    }));
+  }
+
+  /** `then` is not called if the process is killed first. */
+  stop(then: () => void): void {
+    if (this.isStopping) return;
+    this.isStopping = true;
+    this.after(0, () => void this.keeper.announceStop());
+    this.after(STOP_MS, () => {
+      this.isDead = true;
+      then();
+    });
+  }
+
+  /** A group whose node stops sends few keys with its bins, and then retires. */
+  #moveSome({ state, map, mover }: Group): unknown {
+    const { random } = this.world;
+    const others = liveGroups(map).filter(({ id }) => id !== state.id);
+    const bins = binsOf(state.map, state.id).filter(() => this.isStopping || random.chance(0.5));
+    if (bins.length === 0)
+      return this.isStopping && !findGroup(map, state.id)?.isRetired && this.group?.propose({ type: 'retire' });
+    const limits = this.isStopping ? { ms: random.below(3), bytes: Infinity } : undefined;
+    return (
+      others.length !== 0 &&
+      (this.isStopping || random.chance(0.3)) &&
+      mover.start(random.pick(others).id, bins, 0, limits)
+    );
   }
 
   call<T>(to: string, serve: (process: RosterProcess) => Promise<T>): Promise<T> {
@@ -180,7 +229,7 @@ export class RosterProcess extends Process {
       cluster === incarnation.id && !this.#hasFounded
         ? { ...first, claims: first.claims.slice(0, USED_BINS) }
         : await this.call(
-            this.world.random.pick(roster.members).name,
+            this.world.random.pick(roster.members).address.host,
             async ({ group }) => group?.incarnation.hasLease && group.map,
           );
     if (!map || map.cluster !== cluster || this.group !== undefined || incarnation.hasEnded) return;
@@ -197,8 +246,6 @@ export class RosterProcess extends Process {
       this.group = undefined;
       return [];
     }
-    const others = liveGroups(map).filter(({ id }) => id !== state.id);
-    const bins = binsOf(state.map, state.id).filter(() => random.chance(0.5));
     const exchange = async (other: RosterProcess) => {
       other.group?.hear(map);
       return other.group?.map;
@@ -211,7 +258,7 @@ export class RosterProcess extends Process {
       this.call(random.pick(this.world.names), exchange).then((heard) => heard && group.hear(heard)),
       mergeMaps(state.map, map) !== state.map && group.propose({ type: 'learn', map }),
       state.incoming && random.chance(0.2) && group.importer.decide(state.incoming, false),
-      others.length !== 0 && bins.length !== 0 && random.chance(0.3) && mover.start(random.pick(others).id, bins, 0),
+      this.#moveSome(group),
       isHeir && !group.isInheriting && this.#inherit(group, roster),
     ];
   }
@@ -242,6 +289,8 @@ export class RosterProcess extends Process {
       if (!machine.serves(bin)) return;
       if (value !== undefined) machine.apply({ kind: 'write', key, value });
       done(machine.values.get(key) ?? 0);
+      const [oldest = 0] = machine.values.keys();
+      if (machine.values.size > KEYS_MAX) machine.apply({ kind: 'write', key: oldest, value: 0 });
     });
   }
 }

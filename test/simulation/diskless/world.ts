@@ -11,6 +11,7 @@ const FAULTS_MS = 50_000;
 const HEAL_MS = 60_000;
 /** A late message may reach a later incarnation of its receiver, or come from an earlier one of its sender. */
 const LATE_MS = 6000;
+const RECENT_MS = 5000;
 
 /** One run of a node's process. It keeps nothing from the run before. */
 export abstract class Process {
@@ -54,13 +55,25 @@ export abstract class Process {
   abstract serve(key: number, value: number | undefined, done: (value: number) => void): void;
 }
 
+/** operator.ts */
+interface Operator {
+  act(): void;
+  mendLists(): void;
+  readonly isSettled: boolean;
+  killOneMore(): () => void;
+}
+
 export class World {
   readonly timeline = new Timeline();
   readonly random: Random;
   readonly canary: string | undefined;
   readonly names: string[];
   readonly processes = new Map<string, Process>();
-  readonly counts = { hits: 0, restarts: 0, forgotten: 0 };
+  readonly counts = { hits: 0, restarts: 0, forgotten: 0, steps: 0 };
+  undisturbedUntil = 0;
+  /** A router answers for the links that are cut, so the other side is found absent long before its lease ends. */
+  cutsAnswer = false;
+  #start!: (name: string) => Process;
   readonly #history: CacheOperation[] = [];
   readonly #cuts = new Set<string>();
   #lateness = 0;
@@ -78,16 +91,48 @@ export class World {
     const { random, timeline } = this;
     if (this.#cuts.has(from + to) || random.chance(this.#loss)) return;
     timeline.after(random.chance(this.#lateness) ? random.below(LATE_MS) : random.between(1, 4), () => {
-      const process = this.processes.get(to) as P;
-      if (process.isDead) refused();
+      const process = this.processes.get(to) as P | undefined;
+      if (process === undefined || process.isDead) refused();
       else process.after(0, () => deliver(process));
     });
   }
 
-  /** `start` makes a node's next process. */
-  async play(start: (name: string) => Process, hasPromises: boolean): Promise<void> {
+  get isCalm(): boolean {
+    return this.timeline.now > FAULTS_MS;
+  }
+
+  restart(name: string): void {
+    if (this.names.includes(name) && this.processes.get(name)?.isDead !== false)
+      this.processes.set(name, this.#start(name));
+  }
+
+  restartLater(name: string): void {
+    this.counts.restarts++;
+    this.timeline.after(this.random.pick([20, 300, 3000, 11_000]), () => this.restart(name));
+  }
+
+  readonly kill = (name: string): void => {
+    const process = this.processes.get(name) as Process;
+    if (process.isDead) return;
+    process.isDead = true;
+    this.restartLater(name);
+  };
+
+  isCut(from: string, to: string): boolean {
+    return this.#cuts.has(from + to);
+  }
+
+  cut(some: readonly string[], isKept: () => boolean): void {
+    for (const one of some)
+      for (const other of this.names)
+        if (!some.includes(other)) for (const link of [one + other, other + one]) if (!isKept()) this.#cuts.add(link);
+  }
+
+  /** `start` makes a node's next process. Only a cluster with a roster has an operator, and promises. */
+  async play(start: (name: string) => Process, operator?: Operator): Promise<void> {
     const { timeline, random, names } = this;
-    const restart = (name: string) => this.processes.set(name, start(name));
+    this.#start = start;
+    this.cutsAnswer = operator !== undefined && random.chance(0.3);
     const pace = random.pick([1500, 5000, 12_000]);
     const repeat = (most: number, until: () => boolean, act: () => void) =>
       timeline.after(random.between(1, most), () => {
@@ -96,11 +141,17 @@ export class World {
         repeat(most, until, act);
       });
     let isHealed = false;
-    names.forEach(restart);
+    let checkSurvivors: (() => void) | undefined;
+    let killedAt = 0;
+    for (const name of names) this.restart(name);
     repeat(
       pace,
-      () => timeline.now > FAULTS_MS,
-      () => this.#disturb(restart),
+      () => this.isCalm,
+      () => {
+        if (timeline.now < this.undisturbedUntil) return;
+        if (operator !== undefined && random.chance(0.4)) operator.act();
+        else this.#disturb();
+      },
     );
     repeat(
       60,
@@ -117,49 +168,42 @@ export class World {
         2000,
         () => isHealed,
         () => {
-          isHealed = this.#storesAll;
+          operator?.mendLists();
+          if (checkSurvivors === undefined && operator?.isSettled && this.#storesAll)
+            [checkSurvivors, killedAt] = [operator.killOneMore(), timeline.now];
+          checkSurvivors?.();
+          const isDue = operator === undefined || (killedAt !== 0 && timeline.now > killedAt + RECENT_MS);
+          isHealed = isDue && this.#storesAll;
           must(isHealed || timeline.now < FAULTS_MS + HEAL_MS, () => 'the cluster does not heal');
         },
       ),
     );
-    while (!isHealed && timeline.step()) if (hasPromises) await drained();
+    while (!isHealed && timeline.step()) if (operator !== undefined) await drained();
     const problem = findOldValue(this.#history);
     must(problem === undefined, () => problem as string);
   }
 
   get #storesAll(): boolean {
     const recent = this.#history.filter(
-      ({ isRead, end }) => !isRead && end <= this.timeline.now && end > this.timeline.now - 5000,
+      ({ isRead, end }) => !isRead && end <= this.timeline.now && end > this.timeline.now - RECENT_MS,
     );
     return new Set(recent.map(({ key }) => key)).size === KEYS;
   }
 
-  #disturb(restart: (name: string) => void): void {
+  #disturb(): void {
     const { random, timeline, names } = this;
     const first = random.pick(names);
     const share = random.pick([0, 0, 0.3, 0.6]);
     const some = names.filter((name) => name === first || random.chance(share));
-    const kill = (name: string) => {
-      const process = this.processes.get(name) as Process;
-      if (process.isDead) return;
-      process.isDead = true;
-      this.counts.restarts++;
-      timeline.after(random.pick([20, 300, 3000, 11_000]), () => restart(name));
-    };
-    const cut = (isKept: () => boolean) => {
-      for (const one of some)
-        for (const other of names)
-          if (!some.includes(other)) for (const link of [one + other, other + one]) if (!isKept()) this.#cuts.add(link);
-    };
     random.pick([
-      () => some.forEach(kill),
-      () => some.forEach(kill),
+      () => some.forEach(this.kill),
+      () => some.forEach(this.kill),
       () =>
         some.map((name) =>
           Object.assign(this.processes.get(name) as Process, { stoppedUntil: timeline.now + random.below(8000) }),
         ),
-      () => cut(() => false),
-      () => cut(() => random.chance(0.5)),
+      () => this.cut(some, () => false),
+      () => this.cut(some, () => random.chance(0.5)),
       () => this.#cuts.clear(),
       () => this.#cuts.clear(),
       () => {

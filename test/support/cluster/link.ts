@@ -17,6 +17,7 @@ export class Link {
   /** Towards `to`, and back. */
   readonly #wires = [new Wire(), new Wire()] as const;
   #isBroken = false;
+  #outlastsResets = false;
   readonly #sockets = new Set<Socket>();
 
   private constructor(from: string, to: string, targetPort: number, server: Server) {
@@ -52,6 +53,7 @@ export class Link {
       socket.on('error', () => {});
       socket.on('close', () => {
         this.#sockets.delete(socket);
+        if (this.#outlastsResets && socket === near) return;
         if (!other.destroyed) other.resetAndDestroy();
       });
     }
@@ -62,8 +64,9 @@ export class Link {
     this.slow({ delayMs: roundTripMs / 2, bytesPerSecond: (megabits * 1e6) / 8 });
   }
 
-  /** Stalls the link. Data arrives after `clear`, unless the connection has been closed by then. */
-  hold(): void {
+  /** Stalls the link. Data arrives after `clear`, unless the connection has been reset by then. With `outlastsResets` it does even so. */
+  hold({ outlastsResets = false } = {}): void {
+    this.#outlastsResets = outlastsResets;
     for (const wire of this.#wires) wire.setHeld(true);
   }
 
@@ -85,6 +88,7 @@ export class Link {
 
   clear(): void {
     this.#isBroken = false;
+    this.#outlastsResets = false;
     this.slow(FULL_SPEED);
     for (const wire of this.#wires) wire.setHeld(false);
   }
