@@ -151,6 +151,20 @@ export const TAKEOVERS = [
   { id: 'takeover/silent', title: 'a node goes silent', signal: 'SIGSTOP' },
 ] as const;
 
+/** `size` is that of all values, as a multiple of the three nodes' memory. */
+export const DEPLOYS = [
+  { id: 'deploy/half', title: 'half full', size: 0.5 },
+  { id: 'deploy/full', title: 'full', size: 3 },
+] as const;
+
+export const DEPLOY_FIGURES = [
+  { id: 'failed', label: 'failed requests', unit: 'count', better: 'less' },
+  { id: 'longest', label: 'the longest wait', unit: 'ms' },
+  { id: 'kept', label: 'keys afterwards, against before', unit: 'percent' },
+  { id: 'before', label: 'misses before', unit: 'percent', better: 'less' },
+  { id: 'meanwhile', label: 'misses meanwhile', unit: 'percent', better: 'less' },
+] as const;
+
 export const FAR_READS = { id: 'far-reads', roundTripMs: 20, connections: 30, writesPerSecond: 1000 } as const;
 
 /** With three replicas, each of four nodes is in three groups. */

@@ -21,6 +21,8 @@ import { PART_NAMES } from './parts.js';
 import {
   CLUSTER_ROWS,
   CURVE_SHARES,
+  DEPLOY_FIGURES,
+  DEPLOYS,
   FAR_READS,
   FULL_MEBIBYTES,
   HIT_CALLERS,
@@ -271,6 +273,10 @@ synced if they are on disk ([method](methods.md#a-cache-on-three-nodes)).`,
     tableOf(
       ['one copy', 'until every key can be stored again'],
       TAKEOVERS.map(({ id, title }) => [title, valueCell(run, id)]),
+    ),
+    tableOf(
+      ['a rolling restart with one copy', ...DEPLOYS.map(({ title }) => title)],
+      DEPLOY_FIGURES.map(({ id, label }) => [label, ...DEPLOYS.map((deploy) => valueCell(run, `${deploy.id}/${id}`))]),
     ),
   );
 }

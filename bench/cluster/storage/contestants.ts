@@ -7,13 +7,18 @@ import { type RunningServer, redisCommand, startServer, withLog } from '../../su
 import { replicated, trioOf } from '../replicated/contestants.js';
 import { serverAt } from '../run.js';
 
-const limitOf = (mebibytes: number): Record<string, string> => ({
+const limitOf = (mebibytes: number, policy = 'allkeys-lfu'): Record<string, string> => ({
   maxmemory: `${mebibytes}mb`,
-  'maxmemory-policy': 'allkeys-lfu',
+  'maxmemory-policy': policy,
 });
 
-export async function startNodes({ storage, copies }: StorageKind, mebibytes: number, main: string): Promise<Diskless> {
-  const options = { ...limitOf(mebibytes), 'cluster-storage': storage, 'log-segment-size': '64mb' };
+export async function startNodes(
+  { storage, copies }: StorageKind,
+  mebibytes: number,
+  main: string,
+  policy?: string,
+): Promise<Diskless> {
+  const options = { ...limitOf(mebibytes, policy), 'cluster-storage': storage, 'log-segment-size': '64mb' };
   const cluster = await Diskless.make(3, storage === 'disk' ? 'peers' : copies, options);
   for (const node of cluster.nodes) node.main = main;
   try {
