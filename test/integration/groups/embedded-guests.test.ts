@@ -62,7 +62,7 @@ it('a released resident keeps its clients, and long values reach the guests', as
   const first = await start('a', { replicas: 2 });
   const options = { join: new URL(first.tlsUrl as string).host };
   const stranger = { ...options, requirepass: 'wrong', clusterSecret: 'the-secret-of-other-nodes' };
-  await expect(start('x', stranger)).rejects.toThrow(/can't join .* the password is wrong/);
+  await expect(start('x', stranger)).rejects.toThrow(/can't join .* differ in their cluster-secret/);
   const second = await start('b', options);
   const client = second.client();
   await expect.poll(() => votersAt(first)).toEqual(['ab']);

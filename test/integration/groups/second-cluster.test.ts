@@ -76,3 +76,16 @@ it('stops a founder without a list when its former members find it', LONG, async
   await until(b, 'ok');
   expect(await ask(b, 'GET', 'key')).toBe('old');
 });
+
+it('founds a cluster from a list of the first node and a load balancer that leads nowhere yet', LONG, async () => {
+  const all = new Growing();
+  onTestFinished(() => all.end());
+  const [a, b, balancer] = [await all.make('a'), await all.make('b'), await all.make('c')];
+  for (const node of [a, b]) all.configure(node, { replicas: 3, join: [a, balancer].map(addressOf).join() });
+  a.start();
+  await waitFor(() => a.output.includes("needs 2 of the 2 nodes in 'join', and has 1"), LONG.timeout);
+  b.start();
+  for (const node of [a, b]) await until(node, 'ok');
+  await ask(a, 'SET', 'key', 'shared');
+  expect(await ask(b, 'GET', 'key')).toBe('shared');
+});
