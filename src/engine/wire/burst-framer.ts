@@ -25,6 +25,7 @@ import {
 } from "../layout/connection";
 import { SCRATCH_LIST } from "../layout/memory";
 import { SHARDS_MAX } from "../layout/placement";
+import { PLACE_AWAY, PLACE_CROSS } from "../layout/routes";
 import { allocateWork } from "../memory/heap";
 import { concernsWaiters } from "../wait/route";
 import { commandEntry, findCommand, spellingOf } from "./commands";
@@ -35,6 +36,7 @@ import { hasCompleteGroups } from "./key-run";
 import { firstKeyBy, keyArgument, keysLeft } from "./keys";
 import { mayReachLeaderless } from "./leaderless";
 import { readLine } from "./line";
+import { locateFrame } from "./owners";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { framer } from "./staging";
 
@@ -108,6 +110,7 @@ export function peekScripts(id: u32, start: usize, end: usize, command: u32): bo
   for (input = start; input != end; scriptsLeft--) {
     output = listEnd;
     if (scriptsLeft == 0 || !isCommand(readRequest(end), command)) return false;
+    if ((locateFrame(output, load<u8>(connection, CONN_DATABASE)) & (PLACE_CROSS | PLACE_AWAY)) != 0) return false;
     store<u16>(connection, load<u32>(output, FRAME_JOIN) >>> FRAME_SPELLING_SHIFT, CONN_SPELLING);
     store<u32>(output, <u32>input, SCRIPT_INPUT_END);
     store<bool>(output, lastScript != 0 && hasSameScript(lastScript, output), SCRIPT_IS_REPEATED);

@@ -1,5 +1,5 @@
 /** One copy without disks: a lost node costs its keys and nothing else. */
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { isReady } from '../../support/diskless.js';
 import { ask, statusOf } from '../../support/groups.js';
 import { plain, request } from '../../support/raw-client.js';
@@ -73,4 +73,26 @@ it('moves the keys of a drained node', LONG, async () => {
   await cluster.settle(cluster.others(b));
   await b.terminate();
   expect([await distinctAt(a), await timesForgotten(a)]).toEqual([['kept'], 0]);
+});
+
+it('routes each of several scripts in a row by its own keys', LONG, async () => {
+  const [a] = (await startCluster(3, 1)).nodes as Three;
+  const client = await a.open();
+  onTestFinished(() => client.close());
+  const source = "return redis.call('INCR', KEYS[1])";
+  const sha = String(await client.call('SCRIPT', 'LOAD', source));
+  await client.call('FUNCTION', 'LOAD', `#!lua name=l\nredis.register_function('f', function(KEYS) ${source} end)`);
+  let count = 0;
+  for (const script of [
+    ['EVAL', source],
+    ['EVALSHA', sha],
+    ['FCALL', 'f'],
+  ]) {
+    count++;
+    for (const key of KEYS) expect(await client.call(...script, 1, key)).toBe(count);
+    for (const key of KEYS.slice(0, 30)) {
+      await client.call(...script, 1, `{${key}}.other`);
+      expect(await client.call(...script, 2, key, 'elsewhere')).toMatch(/^-CROSSSLOT/);
+    }
+  }
 });
