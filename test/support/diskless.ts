@@ -42,10 +42,10 @@ export class Diskless {
   readonly links: Link[] = [];
   readonly directory = mkdtempSync(join(tmpdir(), 'ringshard-diskless-'));
 
-  readonly #shape: Shape;
+  readonly shape: Shape;
 
   private constructor(shape: Shape) {
-    this.#shape = shape;
+    this.shape = shape;
   }
 
   /** Does not start the nodes. */
@@ -94,6 +94,12 @@ export class Diskless {
     this.nodes.push(node);
     await this.setLists();
     node.start();
+  }
+
+  async drain(node: ClusterNode): Promise<void> {
+    const from = node.output.length;
+    await ask(this.others(node)[0] as ClusterNode, 'GROUP', 'DRAIN', this.#names.get(node) ?? node.id);
+    await waitFor(() => node.output.includes('drained and may be stopped', from), 2 * TIMEOUT_MS);
   }
 
   /** Stops a node, and leaves the lists as they are. */
@@ -157,7 +163,7 @@ export class Diskless {
 
   /** Waits until every node votes, and the groups have shares of the slots that differ by at most `bins`. */
   async settle(nodes: readonly ClusterNode[] = this.nodes, bins = 3): Promise<this> {
-    const shape = this.#shape;
+    const shape = this.shape;
     const isSettled = async (node: ClusterNode) => {
       if (shape === 'peers') {
         const info = String(await ask(node, 'INFO', 'raft'));

@@ -122,7 +122,7 @@ async function playRound(
   await fillUp(cluster, shape);
   const mark = String(total.rounds).padEnd(WITNESS_BYTES, '.');
   await eachWitness(cluster, (client, key) => client.call('SET', key, mark).then((reply) => reply === 'OK'));
-  const running = { isOn: true };
+  const running = { isOn: true, errors: new Set<string>() };
   const work = Array.from({ length: clients }, (_, i) =>
     runClient(cluster, new Random(random.word()), `${total.rounds}.${i}`, history, running),
   );
@@ -155,6 +155,8 @@ async function playRound(
       lost += Number(reply === null);
       return true;
     });
+    const odd = [...running.errors].filter((error) => error.startsWith('-ERR'));
+    if (faults === 0 && odd.length !== 0) throw new Error(`clients have got ${odd.join(', ')}`);
     if (mustKeep && lost !== 0) throw new Error(`${lost} keys are lost`);
     total.kept += Number(mustKeep);
     return `${done.join(', ')}: ${lost} of ${WITNESSES} keys forgotten`;
@@ -203,7 +205,7 @@ async function runClient(
   random: Random,
   name: string,
   history: CacheOperation[],
-  running: { isOn: boolean },
+  running: { isOn: boolean; errors: Set<string> },
 ): Promise<void> {
   const node = cluster.nodes[Number(name.split('.')[1]) % cluster.nodes.length] as ClusterNode;
   let client: RawClient | undefined;
@@ -219,6 +221,7 @@ async function runClient(
       if (kind !== 'GET') history.push(write);
       const reply = await soon(client.call(kind, ...words), ANSWER_MS);
       if (String(reply).startsWith('-')) {
+        running.errors.add(String(reply));
         write.failedAt = performance.now();
         await sleep(20);
       } else if (kind !== 'GET') write.end = performance.now();

@@ -12,6 +12,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   },
   'removed, or joined by another': async (cluster, node) => {
     if (cluster.nodes.length <= 3) return cluster.grow();
+    if (cluster.shape !== 1) await cluster.drain(node);
     await cluster.remove(node);
     return cluster.setLists();
   },

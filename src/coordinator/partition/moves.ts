@@ -25,6 +25,9 @@ const SILENT_SOURCE_MS = 30_000;
 /** A group with fewer requests a second counts as quiet. */
 const QUIET_REQUESTS = 100;
 
+/** The refusals of a target that has met the hand-over of a stopping node. */
+const TARGET_IS_BUSY = /(is already receiving bins|this node stops)$/;
+
 export class Moves {
   readonly mover: Mover;
   readonly importer: Importer;
@@ -140,7 +143,8 @@ export class Moves {
     const { log } = this.#parts;
     const fields = { move: number, to, bins: bins.length, ms: endMs - startMs };
     if (phase === 'done') log.notice('bins were moved', { ...fields, keys: sentKeys, heldMs: Math.round(heldMs) });
-    else if (error === CANCELLED) log.notice('a move of bins was cancelled', fields);
+    else if (error === CANCELLED || TARGET_IS_BUSY.test(error))
+      log.notice('a move of bins was given up', { ...fields, reason: error });
     else
       log.warning('a move of bins has failed', {
         ...fields,

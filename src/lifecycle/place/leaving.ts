@@ -13,7 +13,9 @@ export async function leaveRoster({ groups, routing, pause }: ServerParts, limit
   const round = (): Promise<void> => after(groups.links.times.roundMs, undefined, { ref: false });
   pause.end();
   const announced = Promise.race([groups.standing.keeper?.announceStop(), round()]);
-  if (await groups.membership.handOver(HAND_OVER_PART * limitMs)) {
+  const keys = await groups.membership.handOver(HAND_OVER_PART * limitMs);
+  if (keys === 'the hottest') void groups.standing.keeper?.announceStop(true);
+  if (keys !== undefined) {
     // Other nodes have sent requests until they heard of the last move, and may still be connecting for some.
     const quietAt = monotonic() + groups.links.times.roundMs;
     while ((monotonic() < quietAt || routing.incoming.areBusy) && monotonic() < until) await after(POLL_MS);

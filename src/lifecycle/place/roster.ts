@@ -206,6 +206,14 @@ export class RosterService {
       this.#changed(event.roster, event.before);
       return;
     }
+    if (event.type === 'keys left') {
+      groups.standing.forgotten++;
+      log.warning('a node has stopped without handing everything over: its coldest keys are forgotten', {
+        node: event.node,
+        action: 'raise shutdown-timeout, or under noeviction leave room for the keys of one node',
+      });
+      return;
+    }
     if (event.type === 'expelled') {
       log.warning('The other nodes have gone on without this one: it drops its data and joins again', {
         action: 'if this repeats, check the network and whether this machine stalls',
@@ -258,9 +266,11 @@ export class RosterService {
     const [needed, all] = roster === undefined ? [majorityOf(nodes), nodes] : [incarnation.quorum, roster.size];
     const { reports } = contacts;
     const isWaitedFor = roster === undefined && reports.some(({ cluster }) => cluster !== '');
-    const reason = isWaitedFor
-      ? 'the cluster has no majority, or another node has this name'
-      : `${needed} of ${all} nodes are needed, and ${reports.length + 1} answer`;
+    const shortage =
+      reports.length + 1 < needed
+        ? `${needed} of ${all} nodes are needed, and ${reports.length + 1} answer`
+        : 'enough nodes answer, but some have restarted, and are not members yet';
+    const reason = isWaitedFor ? 'the cluster has no majority, or another node has this name' : shortage;
     const refusal = this.#refusal;
     log.warning('This node serves nothing without a lease from a majority of the nodes', {
       reason,

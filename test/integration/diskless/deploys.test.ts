@@ -17,6 +17,7 @@ import {
   timesForgotten,
 } from './support.js';
 
+const INCR = "return redis.call('INCR', KEYS[1])";
 const PATIENT = { 'shutdown-timeout': 200 };
 const FULL = { ...PATIENT, maxmemory: '8mb', 'maxmemory-policy': 'allkeys-lru', 'maxmemory-compression': 'no' };
 
@@ -50,7 +51,7 @@ it('a rolling restart fails no request, and loses no write', LONG, async () => {
         isBack = true;
       });
     while (!isBack) {
-      client.send(Buffer.concat(KEYS.map((key) => request('INCR', key))));
+      client.send(Buffer.concat(KEYS.map((key) => request(...(count % 2 === 0 ? ['INCR'] : ['EVAL', INCR, 1]), key))));
       expect(new Set((await client.replies(KEYS.length)).map(plain))).toEqual(new Set([++count]));
       expect(await client.call('DBSIZE')).toBe(KEYS.length);
     }
@@ -79,14 +80,14 @@ it('clients that wait for a key go on waiting when its node stops', LONG, async 
 });
 
 it.each([
-  ['allkeys-lru', 8000],
-  ['noeviction', 4000],
-])('the hot keys stay if the other nodes have no room for all: %s', LONG, async (policy, cold) => {
+  ['allkeys-lru', 8000, 0],
+  ['noeviction', 4000, 1],
+])('the hot keys stay if the other nodes have no room for all: %s', LONG, async (policy, cold, forgotten) => {
   const [a, , c] = (await startCluster(3, 1, { ...FULL, 'maxmemory-policy': policy })).nodes as Three;
   await addCold(a, cold);
   await addHot(a);
   await c.terminate();
-  expect([await distinctAt(a), await timesForgotten(a)]).toEqual([['hot'], 0]);
+  expect([await distinctAt(a), await timesForgotten(a)]).toEqual([['hot'], forgotten]);
 });
 
 it.each([1, 3])('a full cache with %i copies is drained', LONG, async (replicas) => {
@@ -94,8 +95,7 @@ it.each([1, 3])('a full cache with %i copies is drained', LONG, async (replicas)
   const [a, b] = cluster.nodes as Three;
   await addCold(a, 10_000);
   await addHot(a);
-  await ask(a, 'GROUP', 'DRAIN', b.id);
-  await waitFor(() => b.output.includes('drained and may be stopped'), LONG.timeout);
+  await cluster.drain(b);
   await b.terminate();
   expect(await distinctAt(a)).toEqual(['hot']);
 });

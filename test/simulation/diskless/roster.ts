@@ -192,7 +192,7 @@ export class RosterProcess extends Process {
     const bins = binsOf(state.map, state.id).filter(() => this.isStopping || random.chance(0.5));
     if (bins.length === 0)
       return this.isStopping && !findGroup(map, state.id)?.isRetired && this.group?.propose({ type: 'retire' });
-    const limits = this.isStopping ? { ms: random.below(3), bytes: Infinity } : undefined;
+    const limits = this.isStopping ? { ms: random.below(3), bytes: Infinity, keys: Infinity } : undefined;
     return (
       others.length !== 0 &&
       (this.isStopping || random.chance(0.3)) &&

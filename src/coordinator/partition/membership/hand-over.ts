@@ -6,7 +6,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import { monotonic } from '../../../base/system/clocks.js';
 import { partingMove, roomOf } from '../plan/drain.js';
 import { type GroupView, isOrphan, upGroups } from '../plan/view.js';
-import { binsOf, type GroupId } from '../protocol/map.js';
+import { binsOf, findGroup, type GroupId } from '../protocol/map.js';
 import type { GroupState } from '../protocol/state.js';
 import { currentView, type MembershipParts, type OwnGroup } from './own-group.js';
 
@@ -17,11 +17,14 @@ const FAILURES_WITH_KEYS = 3;
 const FAILURES_MAX = 5;
 const POLL_MS = 5;
 
+/** The keys that went with the bins. Undefined if the group has not retired. */
+export type HandedOver = 'all' | 'the hottest' | undefined;
+
 export class HandOver {
   readonly #parts: MembershipParts;
   readonly #own: OwnGroup;
   /** By target: its failed moves, and how many bytes it may still have room for. */
-  readonly #failures = new Map<GroupId, { readonly count: number; readonly bytes: number }>();
+  readonly #targets = new Map<GroupId, { readonly failures: number; readonly room: number }>();
   #isOver = false;
   #hasLeftKeys = false;
 
@@ -30,8 +33,8 @@ export class HandOver {
     this.#own = own;
   }
 
-  /** Resolves within `limitMs`, to whether the group has retired. */
-  async run(limitMs: number): Promise<boolean> {
+  /** Resolves within `limitMs`. */
+  async run(limitMs: number): Promise<HandedOver> {
     const { log } = this.#parts;
     const began = monotonic();
     const problem = await Promise.race([
@@ -40,11 +43,14 @@ export class HandOver {
     ]);
     this.#isOver = true;
     const ms = Math.round(monotonic() - began);
-    if (problem !== undefined)
-      log.notice('This node stops without handing all its slots over', { reason: problem, ms });
-    else
-      log.notice(`This node has handed its slots over, with ${this.#hasLeftKeys ? 'the hottest' : 'all'} keys`, { ms });
-    return problem === undefined;
+    const { state } = this.#own;
+    if (state === undefined || findGroup(state.map, state.id)?.isRetired !== true) {
+      log.notice('This node stops without handing all its slots over', { reason: problem ?? 'it was expelled', ms });
+      return undefined;
+    }
+    const keys = this.#hasLeftKeys ? 'the hottest' : 'all';
+    log.notice(`This node has handed its slots over, with ${keys} keys`, { ms });
+    return keys;
   }
 
   async #watch(until: number): Promise<string> {
@@ -93,26 +99,39 @@ export class HandOver {
     await this.#waitWhile(() => own.moves.mover.isBusy);
   }
 
+  /** The sizes in a report are estimates, and miss the latest writes. */
+  async #roomOf(target: GroupView): Promise<number> {
+    if (!Number.isFinite(roomOf(target))) return Number.POSITIVE_INFINITY;
+    const options = { purpose: 'balance', isPrompt: true };
+    const info = await this.#own.links.callGroup(target.id, ['INFO', 'memory'], options).catch(() => '');
+    return roomOf({ ...target, bytes: Number(/^used_memory:(\d+)/m.exec(String(info))?.[1] ?? target.bytes) });
+  }
+
   async #giveSome(until: number): Promise<void> {
     const own = this.#own;
     const { mover } = own.moves;
     const groups = upGroups(currentView(this.#parts, own));
     const source = groups.find(({ id }) => id === this.#state.id) as GroupView;
     const isFit = ({ id }: GroupView): boolean =>
-      own.gossip.heardOf(id).error === '' && (this.#failures.get(id)?.count ?? 0) < FAILURES_MAX;
+      own.gossip.heardOf(id).error === '' && (this.#targets.get(id)?.failures ?? 0) < FAILURES_MAX;
     const targets = groups.filter((group) => !isOrphan(group) && isFit(group));
     if (targets.length === 0) throw new Error('no other node takes them');
     const { to, bins } = partingMove(source, targets);
     const target = targets.find(({ id }) => id === to) as GroupView;
     if (target.report?.isImporting === true) return after(10 * POLL_MS);
-    const { count = 0, bytes = roomOf(target) } = this.#failures.get(to) ?? {};
-    const size = (source.report?.bins ?? []).reduce((sum, load) => sum + (bins.includes(load.bin) ? load.bytes : 0), 0);
+    const { failures = 0, room = await this.#roomOf(target) } = this.#targets.get(to) ?? {};
+    const loads = source.report?.bins.filter(({ bin }) => bins.includes(bin)) ?? [];
     // Keys that are too new to be measured must get time too.
-    const ms = (until - monotonic()) * Math.max((size + 1) / (source.bytes + 1), 1 / (2 * targets.length));
-    await own.move(to, bins, { ms, bytes: count < FAILURES_WITH_KEYS ? bytes : 0 });
+    const sum = (field: 'bytes' | 'keys'): number => loads.reduce((total, load) => total + load[field], 1);
+    const ms = (until - monotonic()) * Math.max(sum('bytes') / (source.bytes + 1), 1 / (2 * targets.length));
+    // A short key takes far more memory than its record has bytes.
+    const keyBytes = sum('bytes') / sum('keys');
+    await own.move(to, bins, { ms, bytes: failures < FAILURES_WITH_KEYS ? room : 0, keys: room / keyBytes });
     await this.#waitWhile(() => mover.isBusy);
-    const { phase, error = '', sentBytes = 0, isCut = false } = mover.reports.at(-1) ?? {};
-    if (phase === 'done') this.#hasLeftKeys ||= isCut;
-    else this.#failures.set(to, { count: count + 1, bytes: error.includes('OOM') ? sentBytes / 2 : bytes });
+    const { phase, error = '', sentBytes = 0, sentKeys = 0, isCut = false } = mover.reports.at(-1) ?? {};
+    const sent = Math.max(sentBytes, sentKeys * keyBytes);
+    this.#hasLeftKeys ||= phase === 'done' && isCut;
+    if (phase === 'done') this.#targets.set(to, { failures, room: room - sent });
+    else this.#targets.set(to, { failures: failures + 1, room: error.includes('OOM') ? sent / 2 : room });
   }
 }

@@ -87,9 +87,15 @@ export class Admission {
     return this.#referral(coordinator) ?? this.#begin(request, view, own.map);
   }
 
-  #begin({ name }: JoinRequest, { groups, isAutomatic, awaitsNode }: View, { cluster }: ClusterMap): JoinReply {
+  #begin(
+    { name }: JoinRequest,
+    { groups, isAutomatic, awaitsNode }: View,
+    { cluster, replicas }: ClusterMap,
+  ): JoinReply {
+    // Nodes with a common list and one copy are meant to share the keys from the start.
+    const isExpected = replicas === 1 && this.#parts.config.current.join !== '';
     // Join requests come from new nodes, and also from members that the first group has released.
-    if (isAutomatic && groups.filter(hasData).length === 1 && (groups.length === 1 || !awaitsNode)) {
+    if (isAutomatic && !isExpected && groups.filter(hasData).length === 1 && (groups.length === 1 || !awaitsNode)) {
       this.#parts.log.warning('With this node, the keys will be spread over groups', {
         node: name,
         action: 'give keys that are used together a hash tag, or drain a node',

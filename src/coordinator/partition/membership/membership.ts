@@ -4,7 +4,7 @@ import { ZONES_LEVEL } from '../../../config/commands/levels.js';
 import { coordinatorOf, type View } from '../plan/view.js';
 import { type ClusterMap, type GroupId, liveGroups, nextGeneration } from '../protocol/map.js';
 import { Balancing } from './balancing.js';
-import { HandOver } from './hand-over.js';
+import { type HandedOver, HandOver } from './hand-over.js';
 import { type JoinReply, type JoinRequest, sharesSecret } from './join-protocol.js';
 import { Admission } from './joins.js';
 import { type DrainFlag, drain, type ForgetFlag, forget } from './operator.js';
@@ -76,12 +76,13 @@ export class Membership {
     return this.unplaced;
   }
 
-  /** Resolves within `limitMs`, to whether this node had the only copy of its keys, and has given all its bins away. */
-  async handOver(limitMs: number): Promise<boolean> {
+  /** Resolves within `limitMs`, and at once unless this node has the only copy of its keys. */
+  async handOver(limitMs: number): Promise<HandedOver> {
     const { map, leads, standing } = this.#own;
     this.isStopping = true;
     const isNeeded = standing.incarnation !== undefined && map?.replicas === 1 && leads && !this.hasLeft;
-    return isNeeded && limitMs > 0 && liveGroups(map).length > 1 && new HandOver(this.#parts, this.#own).run(limitMs);
+    if (!isNeeded || limitMs === 0 || liveGroups(map).length === 1) return undefined;
+    return new HandOver(this.#parts, this.#own).run(limitMs);
   }
 
   drain(node: string, flag: DrainFlag): Promise<void> {

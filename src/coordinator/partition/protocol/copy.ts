@@ -16,6 +16,7 @@ const KEY_BYTES_MIN = 512;
 export interface CopyLimits {
   readonly ms: number;
   readonly bytes: number;
+  readonly keys: number;
 }
 
 export class Copy {
@@ -49,9 +50,9 @@ export class Copy {
   }
 
   /** Like `scan`, at full speed, but only as many keys as the limits allow. */
-  async scanWithin({ ms, bytes }: CopyLimits): Promise<void> {
+  async scanWithin({ ms, bytes, keys }: CopyLimits): Promise<void> {
     for (const until = this.#clock.elapsed() + ms; !this.#source.hasScanned; await this.#sendNext()) {
-      this.isCut = this.#clock.elapsed() >= until || this.bytes >= bytes;
+      this.isCut = this.#clock.elapsed() >= until || this.bytes >= bytes || this.keys >= keys;
       if (this.isCut) this.#source.cut();
     }
   }

@@ -23,7 +23,8 @@ export class Contacts {
   readonly #reports = new Map<string, { readonly report: Report; readonly round: number }>();
   /** By member: the round in which it was first asked. Any earlier silence at its address was another's. */
   readonly #firstAskedIn = new Map<string, number>();
-  readonly #stopping = new Set<string>();
+  /** By member that stops, whether it has left keys behind. */
+  readonly #stopping = new Map<string, boolean>();
   /** The members at whose address another incarnation has answered. */
   readonly #gone = new Set<string>();
   /** By address, the outcome of the last call. */
@@ -53,7 +54,14 @@ export class Contacts {
 
   noteReport(report: Report): void {
     this.#reports.set(report.self.id, { report, round: this.round });
-    if (report.isStopping === true) this.#stopping.add(report.self.id);
+    if (report.isStopping === true && !this.isStopping(report.self)) this.#stopping.set(report.self.id, false);
+  }
+
+  /** Returns whether that is news about a member. */
+  noteLeftKeys({ id }: Member): boolean {
+    const isNews = this.#firstAskedIn.has(id) && this.#stopping.get(id) !== true;
+    this.#stopping.set(id, true);
+    return isNews;
   }
 
   /** `expected` are the members that had this address when the request was sent, in `cluster`. */

@@ -32,9 +32,12 @@ const MEMBERS_MAX = 4096;
 /** Each further node in the order of names lets this many rounds pass before it founds a cluster. */
 const FOUNDER_ROUNDS = 8;
 
+type Ending = 'expelled' | 'majority lost' | 'no group';
+
 export type KeeperEvent =
   | { readonly type: 'changed'; readonly roster: Roster; readonly before: Roster | undefined }
-  | { readonly type: 'expelled' | 'majority lost' | 'no group' };
+  | { readonly type: 'keys left'; readonly node: string }
+  | { readonly type: Ending };
 
 export interface Listed extends HostPort {
   readonly entry?: string;
@@ -74,6 +77,7 @@ export class Keeper {
   #hasHadGroup = false;
   #isDrained = false;
   #isStopping = false;
+  #hasLeftKeys = false;
   /** The step that is due, and for how many rounds it has been. */
   #due = { step: '', rounds: 0 };
   #isProposing = false;
@@ -138,7 +142,8 @@ export class Keeper {
   }
 
   /** Tells the members that this node stops, so that they do not wait for it. */
-  async announceStop(): Promise<void> {
+  async announceStop(hasLeftKeys = false): Promise<void> {
+    this.#hasLeftKeys = hasLeftKeys;
     this.#isStopping = true;
     await Promise.all(this.#others.map(({ address }) => this.#call(address)));
   }
@@ -204,6 +209,7 @@ export class Keeper {
       isIdle: isIdle && !this.#isDrained && !this.#isStopping,
       listed: this.listed,
       isStopping: this.#isStopping,
+      hasLeftKeys: this.#hasLeftKeys,
       isFounding: cluster === id && !this.#hasHadGroup,
       silent: this.#others.filter((member) => this.contacts.isSilent(member)).map((member) => member.id),
     };
@@ -212,6 +218,8 @@ export class Keeper {
   #hear(report: Report): void {
     if (report.self.id === this.incarnation.id) return;
     this.contacts.noteReport(report);
+    if (report.hasLeftKeys === true && this.contacts.noteLeftKeys(report.self))
+      this.#ports.notify({ type: 'keys left', node: report.self.name });
     if (report.roster !== undefined) this.#learn(report.roster);
   }
 
@@ -229,7 +237,7 @@ export class Keeper {
     this.#askAll([...this.#others, ...this.#stopped].map(({ address }) => address));
   }
 
-  #leave(type: Exclude<KeeperEvent['type'], 'changed'>): void {
+  #leave(type: Ending): void {
     this.incarnation.end();
     this.incarnation = this.#newIncarnation();
     this.#hasHadGroup = false;
