@@ -135,7 +135,7 @@ export const LONGEST = [
   ...filesIn('integration', 'adapters/invalidation full-server log-memory runtimes spare-memory'),
   ...filesIn(
     'integration',
-    'diskless/copies diskless/one-copy groups/guests groups/zones snapshots/ways units/admission',
+    'diskless/copies diskless/deploys diskless/one-copy groups/guests groups/zones snapshots/ways units/admission',
   ),
   ...filesIn('integration/cluster', 'compression suspend torture upgrade'),
   ...filesIn('integration/embed', 'runners testing threads'),
