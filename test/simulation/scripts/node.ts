@@ -278,6 +278,7 @@ export class SimulatedNode {
     driver.recallTail(false);
     for (const message of messages) {
       if (message.type === 'reservation') driver.dryRuns.take(message);
+      else if (message.type === 'deposal') driver.takeDeposal(message);
       else if (message.type === 'run-done') driver.sequencer.takeResult(message);
       else if (message.type === 'local-done') driver.applier.localDone(message.index);
     }

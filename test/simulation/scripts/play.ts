@@ -7,6 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
 import { PIPELINE_LEVEL, WRITES_LEVEL } from '../../../src/config/commands/levels.js';
 import { RESERVATION } from '../../../src/consensus/propose/dry-runs.js';
+import { FORWARD_LEASE, FORWARD_OFFER } from '../../../src/consensus/propose/forward-leases.js';
 import { LEADER_TIME } from '../../../src/consensus/read/leader-time.js';
 import { ALONE, type Transport } from '../../../src/consensus/transport.js';
 import { Random } from '../../support/random.js';
@@ -103,9 +104,12 @@ export class World {
         if (value.request === 'grant') this.counts.reservations++;
         if (value.kind === LEADER_TIME && !this.isFaulty)
           return send(to, ({ driver }) => driver?.leaderTime.take(id, value));
+        if (value.kind === FORWARD_OFFER) return send(to, ({ driver }) => driver?.takeOffer(value));
+        if (value.kind === FORWARD_LEASE) return send(to, ({ driver }) => driver?.forwardLeases.take(id, value));
         return value.kind === RESERVATION && send(to, ({ driver }) => driver?.dryRuns.takeControl(id, value));
       },
       isConnected: () => true,
+      hasForwardLeases: (to) => this.nodes.some((node) => node.id === to),
       maxLevelOf: () => this.level,
     };
   }

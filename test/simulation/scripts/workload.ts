@@ -133,6 +133,20 @@ export function checkHistory(operations: readonly Operation[], data: Data, publi
   must(`${data.ids}` === `${data.streamIds}`, () => 'XADD has not stored the IDs that its scripts got');
   must(data.unseen.length === 0, () => `a script has not seen ${data.unseen}`);
   checkOrder(operations.filter(({ outcome }) => outcome === 'done'));
+  checkLateWrites(
+    operations.filter(({ id }) => places.has(id)),
+    places,
+  );
+}
+
+/** A write that got an error and has taken effect precedes all that were sent after the error. */
+function checkLateWrites(writes: readonly Operation[], places: ReadonlyMap<string, number>): void {
+  for (const { id, returnedAt } of writes.filter(({ outcome }) => outcome === 'unknown')) {
+    const later = writes.find(
+      (one) => one.calledAt > returnedAt && Number(places.get(one.id)) < Number(places.get(id)),
+    );
+    must(later === undefined, () => `${id} got an error, and has then overtaken ${later?.id}`);
+  }
 }
 
 /** An operation sees all that returned before its call, and all that its client sent before it. */
