@@ -19,7 +19,7 @@ export interface Connection {
   /** For invalidations, and commands whose first argument is their only key. */
   readonly send: Send;
   /** Whether commands for one key may overtake each other. */
-  readonly isPool: boolean;
+  readonly mayReorder: boolean;
   /** Whether the client will not connect by itself. */
   isClosed(): boolean;
 }
@@ -124,7 +124,8 @@ export async function connect(source: ClientSource): Promise<Connection> {
     client,
     prefix,
     send: prefix === '' ? send : withPrefix(send, prefix),
-    isPool: 'totalClients' in client,
+    // A cluster of node-redis 6 takes longer to route a command that it may have to split, such as UNLINK.
+    mayReorder: 'totalClients' in client || 'masters' in client,
     isClosed: () => known.status === 'end' || known.isOpen === false,
   };
 }

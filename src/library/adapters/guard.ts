@@ -148,8 +148,8 @@ export class Guard {
   /** Like `send`, for a command that must run after one that has just been sent. Only a pool has to wait for that. */
   sendBehind(earlier: Promise<unknown>, words: Words): Promise<unknown> {
     return this.send(words, async () => {
-      const { isPool, send } = this.#connection ?? (await this.connection());
-      if (isPool) await earlier;
+      const { mayReorder, send } = this.#connection ?? (await this.connection());
+      if (mayReorder) await earlier;
       return send(words);
     });
   }
@@ -207,7 +207,7 @@ export class Guard {
     } catch (error) {
       hasFailed = true;
       this.#avoidUntil(sent, String(removal[1]));
-      // In the client's queue it is right behind the write. Only a pool can change their order.
+      // In the client's queue it is right behind the write. Only some clients change their order.
       const removed = this.#timed(removal, this.timeoutMs).catch((cause) => isFinal(cause) || removeLater(cause));
       if (this.isAvailable || this.#isCatchingUp) await removed;
       else removeLater(error);
@@ -218,10 +218,10 @@ export class Guard {
   /** Any later change of the key ends the lease, and so voids a late write. One that is overtaken at once counts as done. */
   async #setUnderLease(words: Words, tags: Words, hasFailed: () => boolean): Promise<unknown> {
     const key = words[1] as string;
-    const { isPool, send } = this.#connection ?? (await this.connection());
+    const { mayReorder, send } = this.#connection ?? (await this.connection());
     const removed = send(['UNLINK', key]);
-    if (isPool) await removed;
-    const leased = send(['CACHE.LEASE', key, `${Math.ceil(2 * Math.max(this.timeoutMs, this.#patienceMs))}`, ...tags]);
+    const lease = ['CACHE.LEASE', key, `${Math.ceil(2 * Math.max(this.timeoutMs, this.#patienceMs))}`, ...tags];
+    const leased = mayReorder ? removed.then(() => send(lease)) : send(lease);
     const reply = await Promise.all([removed, leased]).catch((error: unknown) => {
       if (!isForbidden(error) || hasFailed()) throw error;
     });
