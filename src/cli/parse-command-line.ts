@@ -28,7 +28,13 @@ const SERVE: readonly unknown[] = ['serve', 'cache', 'redis-server', 'valkey-ser
 
 /** The defaults of `ringshard cache`, and those that it adds with `join`. */
 const CACHE: Partial<Config> = { maxmemoryPolicy: 'allkeys-lru' };
-const CACHE_CLUSTER: Partial<Config> = { ...CACHE, clusterStorage: 'memory', replicas: 1 };
+const CACHE_CLUSTER: Partial<Config> = {
+  ...CACHE,
+  clusterStorage: 'memory',
+  replicas: 1,
+  clusterCrossSlot: 'split',
+  clusterMissWhenDown: true,
+};
 const FILE_NAMED_CACHE = "'cache' is taken as the config file of that name. For the command, rename the file";
 
 export interface ServeLine {

@@ -12,6 +12,7 @@ import { TLS_BETWEEN_SERVERS } from './accepted/tls.js';
 import { ANNOUNCE } from './announce.js';
 import { CONSENSUS, DURABILITY } from './durability.js';
 import { ENCODING_LIMITS } from './encodings.js';
+import { FORWARDING } from './forwarding.js';
 import { HTTP } from './http.js';
 import { LEADERLESS } from './leaderless.js';
 import { LIMITS } from './limits.js';
@@ -41,7 +42,7 @@ const GROUPS = {
   Memory: { ...MEMORY, ...ENCODING_LIMITS },
   Snapshots: SNAPSHOTS,
   Durability: DURABILITY,
-  Cluster: { ...CONSENSUS, ...ANNOUNCE },
+  Cluster: { ...CONSENSUS, ...FORWARDING, ...ANNOUNCE },
   'Leaderless database': LEADERLESS,
   Shards: SHARDING,
   'Client limits': LIMITS,
@@ -67,6 +68,7 @@ const OPTIONS = {
   ...SNAPSHOTS,
   ...DURABILITY,
   ...CONSENSUS,
+  ...FORWARDING,
   ...LEADERLESS,
   ...ANNOUNCE,
   ...LIMITS,

@@ -1,0 +1,17 @@
+/** Options for what a node of a partitioned cluster does with its clients' requests for other groups. */
+
+import { boolean, oneOf } from '../types/text.js';
+import { effective } from './option.js';
+
+export const FORWARDING = {
+  'cluster-cross-slot': effective(oneOf('refuse', 'split'), {
+    default: 'refuse',
+    summary: "split: a plain client's transaction or script over several slots runs command by command, not atomically",
+    live: true,
+  }),
+  'cluster-miss-when-down': effective(boolean(), {
+    default: false,
+    summary: "a plain client's read of keys whose group cannot be reached is a miss, not an error",
+    live: true,
+  }),
+};
