@@ -89,6 +89,7 @@ export class HttpContext {
       isOwn: true,
     });
     client.identity.isShared = true;
+    client.identity.isInternal = purpose === 'channels';
     client.identity.isLocal = purpose === 'local-commands';
     if (user !== undefined) this.server.access.attach(client.identity.connection, user);
     if (purpose === 'upstash') {

@@ -143,12 +143,12 @@ export class Shutdown {
     await waitUntil(until, () => !this.#isWorking());
   }
 
-  /** Exempts HTTP's in-process connections, which carry requests that HTTP has already received. */
+  /** Exempts the in-process connections that carry requests which have already been received. */
   #stopReading(): void {
     this.#parts.server.acceptor.shortReads.run();
     const lanes = this.#parts.http()?.internalConnections;
-    for (const { connection } of this.#parts.server.clients) {
-      if (lanes?.has(connection) !== true) connection.stopReading();
+    for (const { connection, isInternal } of this.#parts.server.clients) {
+      if (!isInternal && lanes?.has(connection) !== true) connection.stopReading();
     }
   }
 

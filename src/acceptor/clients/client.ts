@@ -62,6 +62,8 @@ export class Client {
   dropInFor: { readonly host: string; readonly port: number } | undefined;
   /** The client has a socket, or stands for clients that do, so a test's injected faults apply to it. */
   isExternal = false;
+  /** The server uses this client to carry out other clients' requests. It gets every error, and is served until they end. */
+  isInternal = false;
   /** This in-process client carries the HTTP requests of many clients. */
   isShared = false;
   /** The socket of the one HTTP request that the client serves. */

@@ -3,13 +3,24 @@
 import type { Command } from '../../config/commands/table.js';
 import { TEXTS } from '../../config/commands/texts.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
-import { MC_BITS, MC_END, MC_MODE, MC_OPAQUE, MC_OPCODE, MC_QUIET, MC_TIME } from '../../engine/layout/memcached.js';
+import {
+  MC_BASE64,
+  MC_BITS,
+  MC_END,
+  MC_MODE,
+  MC_OPAQUE,
+  MC_OPCODE,
+  MC_QUIET,
+  MC_TIME,
+  MC_WITH_KEY,
+} from '../../engine/layout/memcached.js';
 import {
   BINARY_HEADER,
   BINARY_REPLY,
   BINARY_VERSION,
   STATUS_AUTH,
   STATUS_NO_MEMORY,
+  STATUS_NOT_FOUND,
   STATUS_OK,
   STATUS_TEMPORARY,
   STATUS_TOO_LARGE,
@@ -86,6 +97,27 @@ export function refusedReply(
 /** Whether more keys of the same `get` follow. */
 export function continues({ name }: Command, args: readonly Uint8Array[]): boolean {
   return (name === 'mc|get' || name === 'mc|gat') && ((args[1]?.[MC_BITS] as number) & MC_END) === 0;
+}
+
+/** The reply to a read of a key that does not exist. Undefined for any other command. */
+export function missReply(command: Command, args: readonly Uint8Array[]): Buffer | undefined {
+  if (command.name === 'mc|get') return continues(command, args) ? NOTHING : Buffer.from('END\r\n');
+  if (command.name !== 'mc|meta|get' && command.name !== 'mc|binary|get') return undefined;
+  const [key, options, flags] = args.map((arg) => Buffer.from(arg)) as [Buffer, Buffer, Buffer];
+  const bits = options.readUInt32LE(MC_BITS);
+  if ((bits & MC_QUIET) !== 0) return NOTHING;
+  if (command.name === 'mc|binary|get') {
+    const request = readRequest(args);
+    if ((bits & MC_WITH_KEY) !== 0) return reply(request, STATUS_NOT_FOUND, NOTHING, request.key);
+    return reply(request, STATUS_NOT_FOUND, Buffer.from(TEXTS.MC_BINARY_NOT_FOUND));
+  }
+  const shownKey = (bits & MC_BASE64) === 0 ? key.toString('latin1') : `${key.toString('base64')} b`;
+  const echoed = flags
+    .toString('latin1')
+    .split(' ')
+    .filter((flag) => /^[Ok]/.test(flag));
+  const words = echoed.map((flag) => (flag.startsWith('k') ? ` k${shownKey}` : ` ${flag}`));
+  return Buffer.from(`EN${words.join('')}\r\n`, 'latin1');
 }
 
 const TEXTS_BY_ID: readonly string[] = Object.values(TEXTS);

@@ -3,6 +3,7 @@
 import type { Access } from './access.js';
 import type { Blocked } from './blocked.js';
 import type { Clients } from './clients.js';
+import type { Misses } from './misses.js';
 import type { Monitors } from './monitor/monitors.js';
 import type { Pause } from './pause.js';
 
@@ -12,4 +13,5 @@ export interface ClientParts {
   readonly monitors: Monitors;
   readonly pause: Pause;
   readonly blocked: Blocked;
+  readonly misses: Misses;
 }

@@ -76,6 +76,7 @@ export class Connection {
   #isAmidReply = false;
   /** Set only while pushes wait for the rest of a reply. */
   #pushes: WaitingPushes | undefined;
+  #onDoneHere: (() => void) | undefined;
 
   // Written by turn/acceptor.ts and turn/framing.ts, as bytes arrive.
 
@@ -195,7 +196,10 @@ export class Connection {
   onReleased: (() => void) | undefined;
   /** Set by the module that has stopped the input. Called once, when no request is in flight any more. */
   onIdle: (() => void) | undefined;
-  /** turn/acceptor-requests.ts, or whoever has stopped the input: all requests so far have been proposed or forwarded. */
+  /**
+   * turn/acceptor-requests.ts, or whoever has stopped the input: all requests so far have been proposed. With
+   * `isForwarded`, the last waits only for other groups, which a command may also say in a second call.
+   */
   onProposed: ((isForwarded?: boolean) => void) | undefined;
   /** turn/unit-replies.ts: the oldest exchange is now a slot. */
   onSlot: ((connection: Connection) => void) | undefined;
@@ -279,6 +283,27 @@ export class Connection {
       run();
       this.release();
     };
+  }
+
+  /** Whether its open exchanges wait only for other groups. */
+  get isDoneHere(): boolean {
+    return this.exchanges.every((exchange) => exchange.isDoneHere);
+  }
+
+  /** Holds the connection until `isDoneHere`, which must be false now. Then calls `run`, unless it has closed. */
+  whenDoneHere(run: () => void): void {
+    debugAssert(this.#onDoneHere === undefined, 'one request waits at a time');
+    this.hold();
+    this.#onDoneHere = run;
+  }
+
+  /** Call when this node has done its part of an exchange. */
+  checkDoneHere(): void {
+    const run = this.#onDoneHere;
+    if (run === undefined || !this.isDoneHere) return;
+    this.#onDoneHere = undefined;
+    if (!this.closed) run();
+    this.release();
   }
 
   /** Holds the connection until all open exchanges have ended. There must be one. */
@@ -368,6 +393,7 @@ export class Connection {
     exchange.finishShard(part.shard);
     if (exchange.isComplete && this.exchanges[0] === exchange) this.endExchanges(gatherer);
     else if (this.deferred.length !== 0) this.onRead?.();
+    this.checkDoneHere();
   }
 
   /** Inserts an exchange in id order. */
@@ -400,6 +426,7 @@ export class Connection {
     }
     this.endExchanges(gatherer);
     if (this.deferred.length !== 0) this.onRead?.();
+    this.checkDoneHere();
   }
 
   /** Ends the exchanges at the head of the queue that are complete, and sends what the next one has ready. */

@@ -1,10 +1,11 @@
-/** Answers a batch that never reaches its shard. In memcached's protocols, each reply depends on its request. */
+/** Answers a batch that never reaches its shard. In memcached's protocols, and where reads become misses, each reply depends on its request. */
 
 import { type Command, commandById } from '../../config/commands/table.js';
-import { BATCH_HEADER, BATCH_PROTOCOL, FRAME_INDEX, FRAME_SIZE, JOIN_NONE } from '../../engine/layout/batch.js';
+import { BATCH_HEADER, BATCH_PROTOCOL, FRAME_INDEX, FRAME_JOIN, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../engine/layout/reply.js';
 import { readFrame } from '../../rings/messages/frames.js';
 import { constantReply, continues, refusedReply } from '../clients/memcached-replies.js';
+import type { Misses } from '../clients/misses.js';
 import type { Connection } from '../connection/connection.js';
 import type { Dispatcher } from '../turn/dispatcher.js';
 
@@ -17,11 +18,18 @@ export type FailBatch = (
   batch: Uint8Array,
 ) => void;
 
-export function batchFailer(dispatcher: Dispatcher): FailBatch {
+export function batchFailer(dispatcher: Dispatcher, misses: Misses): FailBatch {
   return (connection, shard, id, error, batch) => {
     const exchange = connection.find(id);
     if (exchange?.isWaitingFor(shard) !== true) return;
-    const replies = connection.isMemcached ? repliesTo(batch, error, exchange.parts !== undefined) : undefined;
+    const text = error.toString('latin1', 1, error.length - 2);
+    const replyTo: ReplyTo = (command, args) =>
+      misses.replyTo(connection, text, command, args) ??
+      (connection.isMemcached
+        ? refuseMemcached(text, batch[BATCH_PROTOCOL] as number, command, args)
+        : refuseResp(error, command, args));
+    const isOneByOne = connection.isMemcached || misses.replaces(connection, text);
+    const replies = isOneByOne ? repliesTo(batch, replyTo, exchange.parts !== undefined) : undefined;
     if (replies === undefined) {
       dispatcher.failShard(connection, shard, error, id);
       return;
@@ -32,26 +40,42 @@ export function batchFailer(dispatcher: Dispatcher): FailBatch {
   };
 }
 
+type ReplyTo = (command: Command, args: readonly Uint8Array[]) => Buffer | undefined;
+
 /** Undefined if an error would come amid the values of a `get`. */
-function repliesTo(batch: Uint8Array, error: Buffer, isGathered: boolean): Buffer[] | undefined {
+function refuseMemcached(
+  error: string,
+  protocol: number,
+  command: Command,
+  args: readonly Uint8Array[],
+): Buffer | undefined {
+  if (continues(command, args)) return undefined;
+  return constantReply(command, args) ?? Buffer.concat(refusedReply(error, protocol, command, args));
+}
+
+/** The keys of a split MGET have become misses, so it keeps its header. */
+function refuseResp(error: Buffer, { name }: Command, [count = Buffer.alloc(0)]: readonly Uint8Array[]): Buffer {
+  return name === 'array|header' ? Buffer.from(`*${Buffer.from(count)}\r\n`) : error;
+}
+
+function repliesTo(batch: Uint8Array, replyTo: ReplyTo, isGathered: boolean): Buffer[] | undefined {
   const view = new DataView(batch.buffer, batch.byteOffset, batch.length);
-  const text = error.toString('latin1', 1, error.length - 2);
   const replies: Buffer[] = [];
   for (let at = BATCH_HEADER; at < batch.length; at += view.getUint32(at + FRAME_SIZE, true)) {
-    const { command: id, args } = readFrame(batch, at);
-    const command = commandById(id) as Command;
-    if (continues(command, args)) return undefined;
-    const reply =
-      constantReply(command, args) ?? Buffer.concat(refusedReply(text, view.getUint8(BATCH_PROTOCOL), command, args));
-    replies.push(isGathered ? numbered(reply, view.getUint16(at + FRAME_INDEX, true)) : reply);
+    const { command, args } = readFrame(batch, at);
+    const reply = replyTo(commandById(command) as Command, args);
+    if (reply === undefined) return undefined;
+    replies.push(
+      isGathered ? numbered(reply, view.getUint16(at + FRAME_INDEX, true), view.getUint8(at + FRAME_JOIN)) : reply,
+    );
   }
   return replies;
 }
 
-function numbered(reply: Buffer, index: number): Buffer {
+function numbered(reply: Buffer, index: number, join: number): Buffer {
   const fragment = Buffer.alloc(GATHER_HEADER + ((reply.length + 3) & ~3));
   fragment.writeUInt16LE(index, GATHER_INDEX);
-  fragment.writeUInt16LE(JOIN_NONE, GATHER_JOIN);
+  fragment.writeUInt16LE(join, GATHER_JOIN);
   fragment.writeUInt32LE(reply.length, GATHER_BYTES);
   reply.copy(fragment, GATHER_HEADER);
   return fragment;

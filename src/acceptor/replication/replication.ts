@@ -133,7 +133,7 @@ export class Replication {
       release: (bytes) => this.admission.release(bytes),
       stringMax: () => longestString(server.config.current),
       connection: (id) => acceptor.connections[id],
-      fail: batchFailer(dispatcher),
+      fail: batchFailer(dispatcher, options.server.misses),
       refused: (batches, error) => noteRefused(server.stats, batches, error),
       holdUntilRoom: (connection) => dispatcher.holdUntilRoom(connection),
       send: (port, batches) => dispatcher.sendShort(port, batches, true),

@@ -301,7 +301,7 @@ function count(map: Map<string, number>, key: string, n: number): void {
 
 /** Whether an error means that the command was temporarily refused. It then counts as rejected, not as a call. */
 export function isRefusal(error: string): boolean {
-  return /^(?:CLUSTERDOWN|LOADING|MISCONF|OOM|TRYAGAIN) /.test(error);
+  return /^(?:CLUSTERDOWN|CROSSSLOT|LOADING|MISCONF|OOM|TRYAGAIN) /.test(error);
 }
 
 /** Returns the first word of an error, such as `WRONGTYPE`, if it can be part of an INFO field's name. */

@@ -2,6 +2,7 @@
  * Requests that the acceptor answers itself, such as INFO, PUBLISH, EVAL and BLPOP. Each runs after all earlier
  * requests of its connection have been answered, and later ones wait for it. Transactions and scripts on the fast
  * path may follow each other without waiting (unit-replies.ts), and so may all requests that the log keeps in order.
+ * Most requests with keys need not wait for the replies of other groups.
  *
  * Next: handlers/router.ts. Its `runQuickly` passes PUBLISH to pubsub/quick-publish.ts and EVAL to
  * transactions/eval/quick.ts, its `startQuickly` passes BLPOP to handlers/blocking.ts, and `run` takes the rest.
@@ -57,6 +58,8 @@ export interface AcceptorCommands {
    * later ones start.
    */
   isOrderedByLog(connection: Connection, request: AcceptorRequest): boolean;
+  /** Like `isOrderedByLog`, while earlier requests wait only for other groups. */
+  overlapsForwarded(connection: Connection, request: AcceptorRequest): boolean;
   /**
    * Tries the fast path of blocking commands and writes to waited keys. The framer reports these as LOCAL_SPREAD, like
    * multi-shard commands, even if they have one key. If this returns true, it holds the connection until the reply.
@@ -169,7 +172,8 @@ export class AcceptorRequests {
     const isNext = connection.staged === 0 && connection.exchanges.length === 0;
     const isShort = reason === LOCAL_SPREAD && !isInHeap;
     if (isNext && isShort && this.#commands.startQuickly(connection, frame, hasMore)) return;
-    const mayFollow = (connection.units !== 0 || this.#isPipelined(connection, reason)) && connection.isInOrder;
+    const followsUnits = connection.units !== 0 && connection.logged === 0 && connection.forwarded === 0;
+    const mayFollow = (followsUnits || this.#isPipelined(connection, reason)) && connection.isInOrder;
     const mayBeQuick = reason === LOCAL_COMMAND || reason === LOCAL_LEADERLESS;
     const isAnswered = (isNext || mayFollow) && mayBeQuick && this.#commands.runQuickly(connection, frame);
     const request = isAnswered ? undefined : this.#read(frame, isInHeap, reason);
@@ -178,8 +182,15 @@ export class AcceptorRequests {
     connection.waitingFrame = ownFrame(request);
     this.#dispatcher.turn();
     if (connection.closed) return;
-    if (connection.exchanges.length === 0 || (connection.isInOrder && this.#isOrderedByLog(connection, request))) {
+    if (connection.exchanges.length === 0 || (connection.isInOrder && this.#isOrderedByLog(connection, request)))
       this.#run(connection, request);
+    else this.#runAfterEarlier(connection, request);
+  }
+
+  #runAfterEarlier(connection: Connection, request: AcceptorRequest): void {
+    if (connection.forwarded !== 0 && !this.#arePaused && this.#commands.overlapsForwarded(connection, request)) {
+      if (connection.isDoneHere) this.#run(connection, request);
+      else connection.whenDoneHere(() => this.#runAfterEarlier(connection, request));
       return;
     }
     connection.hold();
@@ -187,10 +198,12 @@ export class AcceptorRequests {
       this.#run(connection, request);
       connection.release();
     };
-    connection.onIdle = () => {
+    const onIdle = (): void => {
       if (this.#arePaused) this.#afterPause.push(() => !connection.closed && run());
       else run();
     };
+    if (connection.exchanges.length === 0) onIdle();
+    else connection.onIdle = onIdle;
   }
 
   #startsUnit(frame: number): boolean {
@@ -224,8 +237,8 @@ export class AcceptorRequests {
     connection.waitingFrame = 0;
     debugAssert(!connection.isInCommand, 'a connection runs one command at a time');
     connection.isInCommand = true;
-    if (this.#isOrderedByLog(connection, request)) {
-      this.#runInLog(connection, request);
+    if (this.#isOrderedByLog(connection, request) || this.#commands.overlapsForwarded(connection, request)) {
+      this.#runPipelined(connection, request);
       return;
     }
     const reply = this.#commands.run(connection, request);
@@ -245,10 +258,14 @@ export class AcceptorRequests {
   }
 
   /** The command holds its connection only until it has been proposed or forwarded. Its reply then has a slot. */
-  #runInLog(connection: Connection, request: AcceptorRequest): void {
+  #runPipelined(connection: Connection, request: AcceptorRequest): void {
     let slot: ReplySlot | undefined;
     let isHeld = false;
     const pass = (isForwarded = false): void => {
+      if (slot !== undefined) {
+        leaveLog(connection, slot);
+        return;
+      }
       connection.onProposed = undefined;
       slot = this.#units.open(connection);
       slot.isForwarded = isForwarded;
@@ -275,6 +292,14 @@ export class AcceptorRequests {
     const frame = ownFrame(request);
     if (frame !== 0) this.#engine.exports.releaseRequest(frame);
   }
+}
+
+/** This node's part of a proposed command is done, and those of other groups are not. */
+function leaveLog(connection: Connection, slot: ReplySlot): void {
+  if (slot.isDoneHere) return;
+  slot.isForwarded = true;
+  connection.passed--;
+  connection.checkDoneHere();
 }
 
 /** The frame to free after the request, or 0. */

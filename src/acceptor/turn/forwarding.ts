@@ -6,4 +6,6 @@ export interface Forwarding {
   prepare(connection: Connection): void;
   /** Sends what the framer has just set aside for other groups. Returns how many groups will answer. */
   take(connection: Connection): number;
+  /** Whether a client may have more request bytes in flight than others, because it waits for other groups. */
+  maySendMore(connection: Connection): boolean;
 }

@@ -214,7 +214,8 @@ export class Framing {
     connection.unanswered += length - (connection.input?.length ?? 0);
     this.#owner.intake.noteFramed(connection, length);
     this.#dispatcher.endLongTurn(length);
-    if (connection.unanswered >= UNANSWERED_MAX) this.#awaitAnswers(connection);
+    if (connection.unanswered >= UNANSWERED_MAX && this.#dispatcher.forwarding?.maySendMore(connection) !== true)
+      this.#awaitAnswers(connection);
     return !this.#awaitsOrder;
   }
 
@@ -306,14 +307,17 @@ export class Framing {
 
   /**
    * Holds the connection if framing must wait for outstanding transactions or scripts. Up to `unitLimit`, more of their
-   * kind may follow them, and once they have been proposed, any request.
+   * kind may follow them, and once they have been proposed or forwarded, any request.
    */
   #awaitsUnits(connection: Connection, record: number, at: number, end: number): boolean {
     if (at === end) return false;
     const isPipelined = this.#dispatcher.log?.isPipelined === true;
-    const takesAny = isPipelined && connection.unproposed === 0;
-    if (!takesAny && this.#engine.exports.continuesUnits(record, at, end) === 0) connection.awaitProposals();
-    else if (this.units.reachesLimit(connection, isPipelined)) connection.whenIdle(() => {});
+    const forwards = connection.forwarded !== 0;
+    const takesAny = (isPipelined && connection.unproposed === 0) || (forwards && connection.isDoneHere);
+    if (!takesAny && this.#engine.exports.continuesUnits(record, at, end) === 0) {
+      if (forwards && !isPipelined) connection.whenDoneHere(() => {});
+      else connection.awaitProposals();
+    } else if (this.units.reachesLimit(connection, isPipelined || forwards)) connection.whenIdle(() => {});
     else return false;
     return true;
   }

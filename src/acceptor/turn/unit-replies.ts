@@ -161,6 +161,7 @@ export class UnitReplies {
     debugAssert(slot.reply === undefined, 'a slot is answered once');
     slot.reply = reply;
     this.#endSlots(connection);
+    connection.checkDoneHere();
   }
 
   /** Ends the answered slots at the head of the connection's exchanges, and the complete exchanges between them. */

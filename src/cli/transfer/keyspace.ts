@@ -2,6 +2,7 @@
 
 import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
+import { STRICT_READS } from '../../config/options/forwarding.js';
 import { readIndexes } from './indexes.js';
 import { readLibraries } from './libraries.js';
 import type { Link } from './link.js';
@@ -21,6 +22,8 @@ export interface Database {
 export async function isPartitioned(link: Link): Promise<boolean> {
   const [reply] = await link.callAll([['INFO', 'cluster']]);
   const info = String(reply);
+  // A key that cannot be reached must not pass for a deleted one.
+  if (/^cluster_miss_when_down:yes/m.test(info)) await link.callAll([['CLIENT', 'SETNAME', STRICT_READS]]);
   if (/^cluster_redirect:always/m.test(info))
     throw new Error('this node of a partitioned cluster serves only its own keys: set its cluster-redirect to auto');
   return /^cluster_groups:/m.test(info);

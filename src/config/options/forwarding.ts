@@ -3,6 +3,9 @@
 import { boolean, oneOf } from '../types/text.js';
 import { effective } from './option.js';
 
+/** A client whose name begins with this is exempt from `cluster-miss-when-down`. */
+export const STRICT_READS = 'strict-reads';
+
 export const FORWARDING = {
   'cluster-cross-slot': effective(oneOf('refuse', 'split'), {
     default: 'refuse',

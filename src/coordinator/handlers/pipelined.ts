@@ -3,17 +3,20 @@
  * for the replies to their connection's earlier writes, nor the later requests for theirs
  * (docs/internals/write-path.md#pipelines).
  */
+import type { Client } from '../../acceptor/clients/client.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { AcceptorRequest } from '../../acceptor/turn/acceptor-requests.js';
 import { blocks } from '../../config/commands/blocking.js';
+import { isWord } from '../../config/commands/find-keys.js';
 import { runsScript } from '../../config/commands/queueing.js';
 import { type Command, commandById } from '../../config/commands/table.js';
-import { COMMAND_UNIT, COMMAND_WRITE } from '../../engine/layout/command.js';
+import { COMMAND_LOCAL, COMMAND_UNIT, COMMAND_WRITE } from '../../engine/layout/command.js';
 import {
   CONN_MONITOR,
   CONN_SINGLE,
   CONN_SUBSCRIBED,
   CONN_TRACKED,
+  LOCAL_COMMAND,
   LOCAL_SPREAD,
   LOCAL_UNROUTED,
 } from '../../engine/layout/connection.js';
@@ -24,26 +27,67 @@ import type { TransactionParts } from '../transactions/multi/parts.js';
 const UNUSUAL = CONN_MONITOR | CONN_SINGLE | CONN_SUBSCRIBED | CONN_TRACKED;
 
 export const isPublish = ({ name }: Command): boolean => name === 'publish' || name === 'spublish';
+export const isInvalidation = ({ name }: Pick<Command, 'name'>): boolean =>
+  name === 'cache.invalidate' || name === 'cache.stale';
+
+const isPlain = (command: Command): boolean => command.place === 'shard' && !blocks(command);
+
+function ordinaryClient({ clients, acceptor }: TransactionParts, connection: Connection): Client | undefined {
+  const client = clients.find(connection);
+  if (client === undefined || client.isSubscribed || client.debugMode !== undefined) return undefined;
+  return (acceptor.records.flags(connection) & UNUSUAL) === 0 ? client : undefined;
+}
+
+const mayForward = ({ routing }: TransactionParts, connection: Connection): boolean =>
+  connection.hops === 0 && routing.singles.relays.mayOwn(connection);
 
 /** The request's reason must be LOCAL_COMMAND, LOCAL_SPREAD or LOCAL_UNROUTED. */
 export function isOrderedByLog(server: TransactionParts, connection: Connection, request: AcceptorRequest): boolean {
-  const client = server.clients.find(connection);
+  const client = ordinaryClient(server, connection);
   const command = commandById(request.command) as Command;
-  if (client === undefined || client.isSubscribed || client.debugMode !== undefined) return false;
-  if ((server.acceptor.records.flags(connection) & UNUSUAL) !== 0) return false;
-  const mayForward = (): boolean => connection.hops === 0 && server.routing.singles.relays.mayOwn(connection);
-  if (request.reason === LOCAL_UNROUTED) return runsScript(command) && mayForward();
+  if (client === undefined) return false;
+  const writes = command.flags.has('write');
+  if (request.reason === LOCAL_UNROUTED)
+    return runsScript(command) ? mayForward(server, connection) : connection.hops === 0 && writes && isPlain(command);
   if (request.reason === LOCAL_SPREAD) {
     // A write without keys concerns all groups.
     const isLocal = command.keys.length !== 0 || connection.forwarded === 0;
-    return isLocal && !blocks(command) && (command.flags.has('write') || command.isCrossShard);
+    return isInvalidation(command) || (isLocal && !blocks(command) && (writes || command.isCrossShard));
   }
-  const { queue } = connection;
-  if (command.name === 'exec') {
-    if (queue?.has(COMMAND_WRITE | COMMAND_UNIT) !== true) return false;
-    return staysHere(server, client, queue) || (client.watcher === undefined && mayForward());
-  }
+  return command.name === 'exec' ? isOrderedExec(server, client) : isOrderedCommand(server, client, command, request);
+}
+
+function isOrderedExec(server: TransactionParts, client: Client): boolean {
+  const { queue } = client.connection;
+  if (queue?.has(COMMAND_WRITE | COMMAND_UNIT) !== true) return false;
+  return staysHere(server, client, queue) || (client.watcher === undefined && mayForward(server, client.connection));
+}
+
+function isOrderedCommand(
+  server: TransactionParts,
+  client: Client,
+  command: Command,
+  request: AcceptorRequest,
+): boolean {
+  const { routing } = server;
   // While another group has all keys, it also gets the scripts that declare none.
-  if (runsScript(command)) return server.routing.table.hasSlotRules || mayForward() || !server.routing.isDivided;
+  if (runsScript(command))
+    return routing.table.hasSlotRules || mayForward(server, client.connection) || !routing.isDivided;
+  if (command.name === 'group') return client.isLink && isWord(request.args[0], 'invalidate');
   return isPublish(command) || command.name === 'multi';
+}
+
+/** A request that cannot follow the earlier ones on their relays after all waits for them by itself (`afterEarlier`). */
+export function overlapsForwarded(server: TransactionParts, connection: Connection, request: AcceptorRequest): boolean {
+  if (!server.routing.isDivided || connection.hops !== 0 || connection.awaitsForwarded) return false;
+  const { reason } = request;
+  if (reason !== LOCAL_COMMAND && reason !== LOCAL_SPREAD && reason !== LOCAL_UNROUTED) return false;
+  const client = ordinaryClient(server, connection);
+  const command = commandById(request.command) as Command;
+  if (client === undefined || connection.isLeaderless) return false;
+  if (connection.isMemcached) return reason === LOCAL_UNROUTED && command.name.endsWith('|store');
+  if (runsScript(command)) return mayForward(server, connection);
+  if (command.name === 'exec')
+    return client.watcher === undefined && (!connection.queue?.has(COMMAND_LOCAL) || mayForward(server, connection));
+  return command.name === 'multi' || isInvalidation(command) || (isPlain(command) && command.keys.length !== 0);
 }

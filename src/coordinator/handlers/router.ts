@@ -15,6 +15,7 @@
  *   BLPOP, ...; a write to a waited key      call in a lock round                 blocking/blocking.ts
  *   EXEC, EVAL, FCALL                        unit on locked shards                transactions/scheduler/units.ts
  *     with a log, if it writes               dry run or entry of units            transactions/logged/requests.ts
+ *     over several slots, if they are split  its commands, each at its group      eval/split.ts, multi/split.ts
  *   any in the leaderless database           call on a Paxos register             coordinator/leaderless/leaderless.ts
  *   INFO, CLIENT, PUBLISH, ...               handler on this thread               index.ts
  *   HTTP's PATCH and conditional requests    steps on a held key                  compare-and-set/compare-and-set.ts
@@ -83,17 +84,20 @@ import type { SearchParts } from '../search/indexes.js';
 import { readsIndex } from '../search/reads.js';
 import { noteGreeting } from '../topology/announced-role.js';
 import type { ClusterParts } from '../topology/parts.js';
+import { splitIfNeeded } from '../transactions/eval/split.js';
 import type { LoggedUnitParts } from '../transactions/logged/logged-units.js';
 import { divertWatch } from '../transactions/multi/divert.js';
 import { confirmQueued, reject } from '../transactions/multi/queueing.js';
+import type { UnitParts } from '../transactions/parts.js';
 import type { ScriptParts } from '../transactions/scripts/scripts.js';
 import type { WatchParts } from '../transactions/watches.js';
 import { afterAdmission } from './admitted.js';
 import { QuickCalls, runAsCall } from './blocking.js';
 import { flushLeaderlessToo, isLeaderless, leaderlessRefusal, runLeaderless } from './leaderless.js';
 import { screenKeys } from './multi-shard/screen-keys.js';
+import { invalidate } from './partition/everywhere/invalidate.js';
 import { runOnGroups, scopeOf } from './partition/everywhere/keyspace.js';
-import { isPublish } from './pipelined.js';
+import { isInvalidation, isPublish } from './pipelined.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { readIndex } from './search/search.js';
 import { UnknownCommands } from './unknown.js';
@@ -114,6 +118,7 @@ type RouterParts = Environment &
   WatchParts &
   BlockingParts &
   ScriptParts &
+  UnitParts &
   SearchParts &
   LeaderlessParts &
   LoggedUnitParts &
@@ -121,7 +126,7 @@ type RouterParts = Environment &
 
 /** `Parts` must also include the parts that the handlers use. */
 export class CommandRouter<Parts extends RouterParts>
-  implements Omit<AcceptorCommands, 'takeBursts' | 'takeScripts' | 'isOrderedByLog'>
+  implements Omit<AcceptorCommands, 'takeBursts' | 'takeScripts' | 'isOrderedByLog' | 'overlapsForwarded'>
 {
   readonly #server: Parts;
   readonly #handlers: Handlers<Parts>;
@@ -152,11 +157,20 @@ export class CommandRouter<Parts extends RouterParts>
     } catch (error) {
       return encodeAnswer(this.#server, connection, failureOf(this.#server, error));
     }
-    if (!(answer instanceof Promise)) return encodeAnswer(this.#server, connection, answer);
+    if (!(answer instanceof Promise)) return this.#encode(connection, request, answer);
     return answer.then(
-      (settled) => encodeAnswer(this.#server, connection, settled),
+      (settled) => this.#encode(connection, request, settled),
       (error: unknown) => encodeAnswer(this.#server, connection, failureOf(this.#server, error)),
     );
+  }
+
+  #encode(connection: Connection, request: AcceptorRequest, answer: Answer): AcceptorReply {
+    const { misses } = this.#server;
+    const mayMiss =
+      answer instanceof Failure && request.reason !== LOCAL_QUEUED && misses.replaces(connection, answer.text);
+    const miss =
+      mayMiss && misses.replyTo(connection, answer.text, commandById(request.command) as Command, request.args);
+    return miss ? [miss] : encodeAnswer(this.#server, connection, answer);
   }
 
   /** Gives an acceptor command a fast path, which is tried before its handler. lifecycle/wiring/index.ts sets them. */
@@ -287,10 +301,10 @@ export class CommandRouter<Parts extends RouterParts>
       return this.#serve(connection, command, resolved, reason);
     const { routing, acceptor, slices } = this.#server;
     if (!routing.table.isLongAndAway(resolved.request, acceptor.records.database(connection)))
-      return this.#serveAtOwner(connection, command, resolved, reason);
+      return this.#serveInCluster(connection, command, resolved, reason);
     const frame = request.frame as number;
     return Promise.resolve(slices.run(decodeArguments(acceptor.engine.bytes, frame))).then((decoded) =>
-      this.#serveAtOwner(connection, command, { command, request: { ...decoded, frame } }, reason),
+      this.#serveInCluster(connection, command, { command, request: { ...decoded, frame } }, reason),
     );
   }
 
@@ -305,7 +319,22 @@ export class CommandRouter<Parts extends RouterParts>
     return isOwn && isLeaderless(resolved.command) ? measure(runLeaderless, context) : undefined;
   }
 
-  /** In a partitioned cluster. After any wait, the request is routed again. */
+  /** In a partitioned cluster. */
+  #serveInCluster(
+    connection: Connection,
+    named: Command,
+    resolved: Resolved,
+    reason: number,
+  ): Answer | Promise<Answer> {
+    const { routing, clients, gate } = this.#server;
+    const attempt = (): Answer | Promise<Answer> => this.#serveAtOwner(connection, named, resolved, reason);
+    const client = clients.find(connection);
+    const maySplit = runsScript(resolved.command) && reason !== LOCAL_QUEUED && !gate.isLoading;
+    if (client === undefined || !maySplit || !routing.crossSlot.splits(client)) return attempt();
+    return splitIfNeeded(this.#context(connection, resolved), attempt) ?? attempt();
+  }
+
+  /** After any wait, the request is routed again. */
   #serveAtOwner(connection: Connection, named: Command, resolved: Resolved, reason: number): Answer | Promise<Answer> {
     const { routing, clients, gate, pause } = this.#server;
     const { command, request } = resolved;
@@ -325,7 +354,9 @@ export class CommandRouter<Parts extends RouterParts>
     const diverted =
       command.name === 'watch'
         ? divertWatch(this.#server, client, command, request)
-        : routing.divert(client, command, request);
+        : routing.divert(client, command, request, (args) =>
+            this.#serve(connection, named, { command, request: { args } }, LOCAL_UNROUTED),
+          );
     if (diverted instanceof Failure) return refuse(diverted);
     if (diverted !== undefined)
       return diverted.then((answer) => (answer === undefined ? again() : this.#follow(connection, command, answer)));
@@ -430,7 +461,7 @@ export class CommandRouter<Parts extends RouterParts>
   readonly #runMultiShard: Handler<Parts> = (context) => {
     if (readsIndex(context.command)) return readIndex(context);
     const scope = scopeOf(context);
-    if (scope !== undefined) return runOnGroups(context, scope);
+    if (scope !== undefined) return (isInvalidation(context.command) ? invalidate : runOnGroups)(context, scope);
     if (this.#server.blocking.concerns(context.command)) return runAsCall(context);
     const replication = this.#server.replication();
     const writes = context.command.flags.has('write');
@@ -444,7 +475,7 @@ export class CommandRouter<Parts extends RouterParts>
     };
     if (writes) return this.#afterServing(replication.change(context, goOn));
     // A read keeps its place behind the connection's writes by going along with them.
-    if (connection.isInLog) return replication.change(context, goOn);
+    if (connection.isInLog && !connection.isDoneHere) return replication.change(context, goOn);
     const { lane } = replication;
     const isConfirmed = lane.reads.isConfirmed(connection) && lane.readBarrier() === 'acknowledged';
     if (isConfirmed || lane.isCurrent()) return this.#spread(context);

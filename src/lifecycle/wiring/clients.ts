@@ -5,6 +5,7 @@ import { Users } from '../../acceptor/acl/users.js';
 import { Access } from '../../acceptor/clients/access.js';
 import { Blocked } from '../../acceptor/clients/blocked.js';
 import { Clients } from '../../acceptor/clients/clients.js';
+import { Misses } from '../../acceptor/clients/misses.js';
 import { Monitors } from '../../acceptor/clients/monitor/monitors.js';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import { Pause } from '../../acceptor/clients/pause.js';
@@ -39,5 +40,5 @@ export function makeClientParts(
     },
   });
   const monitors = new Monitors(acceptor, clients, () => toWallClock(now()));
-  return { clients, access, monitors, pause, blocked };
+  return { clients, access, monitors, pause, blocked, misses: new Misses(config, clients, acceptor.records) };
 }

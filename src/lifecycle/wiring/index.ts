@@ -26,7 +26,7 @@ import { HANDLERS } from '../../coordinator/handlers/index.js';
 import type { InfoParts } from '../../coordinator/handlers/info/index.js';
 import { MemcachedCommands } from '../../coordinator/handlers/memcached/commands.js';
 import { spread } from '../../coordinator/handlers/multi-shard/spread.js';
-import { isOrderedByLog } from '../../coordinator/handlers/pipelined.js';
+import { isOrderedByLog, overlapsForwarded } from '../../coordinator/handlers/pipelined.js';
 import { CommandRouter } from '../../coordinator/handlers/router.js';
 import { Leaderless } from '../../coordinator/leaderless/leaderless.js';
 import { makeBinData } from '../../coordinator/partition/data/index.js';
@@ -103,6 +103,7 @@ export function wire(options: WiringOptions): Wiring {
       runQuickly: (connection, frame) => router.runQuickly(connection, frame),
       startQuickly: (connection, frame, hasMore) => router.startQuickly(connection, frame, hasMore),
       isOrderedByLog: (connection, request) => isOrderedByLog(parts, connection, request),
+      overlapsForwarded: (connection, request) => overlapsForwarded(parts, connection, request),
       takeBursts: (connection, start, end) => takeBursts(parts, connection, start, end),
       takeScripts: (inputs, count, mayYield) => quickScripts.takeScripts(inputs, count, mayYield),
       gathered: (connection) => router.gathered(connection),
@@ -169,8 +170,12 @@ export function wire(options: WiringOptions): Wiring {
   );
   const unitParts = makeUnitParts({ ...core, blocking, tracking, replication, saves: snapshots.saves }, module);
   const scripts: Scripts = new Scripts(
-    { ...core, ...clientParts, ...messageParts, ...statsParts, cluster, groups, replication },
-    { ask: (...question) => answers.ask(...question), findFunction: (name) => libraries.find(name) },
+    { ...core, ...clientParts, ...messageParts, ...statsParts, cluster, groups, routing, replication },
+    {
+      ask: (...question) => answers.ask(...question),
+      findFunction: (name) => libraries.find(name),
+      keepsToDeclaredKeys: (code) => unitParts.executor.inline?.keepsToDeclaredKeys(code) === true,
+    },
   );
   const parts: ServerParts = {
     ...core,

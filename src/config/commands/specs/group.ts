@@ -32,6 +32,7 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
     ...subcommand('inspect', -4, 'key reads [word...]', 'Between nodes: reads a key for HTTP.'),
     keys: [keyAt(2, 'RO', 'access')],
   },
+  subcommand('invalidate', -5, 'bins command tag...', 'Between nodes: invalidates tags in some bins, wherever they are now.'),
   subcommand('join', 3, 'request', 'Between nodes: asks for a place in the cluster.', ADMIN),
   subcommand('link', -3, 'cluster [setting...]', 'Between nodes: marks this connection as a link.', ADMIN),
   subcommand('load', -4, 'token:integer chunk [AHEAD]', 'Between nodes: stores keys of a move.'),

@@ -1,5 +1,6 @@
 /** INFO cluster. */
 
+import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import { isDiskless } from '../../../config/index.js';
 import { binsOf, liveGroups } from '../../partition/protocol/map.js';
@@ -32,7 +33,20 @@ function storageFields({ groups, config }: ClusterParts & Environment): Fields {
   return { cluster_storage: config.current.clusterStorage, cluster_forgotten: groups.standing.forgotten };
 }
 
-export const CLUSTER: Section<ClusterParts & Environment> = {
+type Parts = ClusterParts & ClientParts & Environment;
+
+function plainClientFields({ routing: { crossSlot }, misses, config }: Parts): Fields {
+  return {
+    cluster_cross_slot: config.current.clusterCrossSlot,
+    cluster_cross_slot_splits: crossSlot.splitUnits,
+    cluster_cross_slot_refusals: crossSlot.refusals,
+    cluster_partial_scripts: crossSlot.partialScripts,
+    cluster_miss_when_down: config.current.clusterMissWhenDown ? 'yes' : 'no',
+    cluster_down_misses: misses.count,
+  };
+}
+
+export const CLUSTER: Section<Parts> = {
   names: ['cluster'],
   title: 'Cluster',
   isDefault: true,
@@ -41,5 +55,6 @@ export const CLUSTER: Section<ClusterParts & Environment> = {
     ...(parts.cluster.isEnabled && { cluster_tolerated_failures: toleratedFailures(parts) }),
     ...storageFields(parts),
     ...groupFields(parts),
+    ...(parts.cluster.isEnabled && plainClientFields(parts)),
   }),
 };

@@ -100,6 +100,8 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
   }
 
   #fail(connection: Connection, command: Command, args: readonly Uint8Array[], error: string): AcceptorReply {
+    const miss = this.parts.server.misses.replyTo(connection, error, command, args);
+    if (miss !== undefined) return miss.length === 0 ? [] : [miss];
     this.parts.server.stats.noteIfForMemory(error);
     // The error ends the reply to a `get`, so the client would misread the values of its further keys.
     if (continues(command, args)) connection.endAfterReply();
@@ -140,7 +142,11 @@ function divertMemcached(
   const protocol = acceptor.records.protocol(connection);
   const forward = async (group: GroupId): Promise<Answer> => {
     const send = () =>
-      routing.singles.send(group, connection, encodeMemcached(command, args), command.flags.has('write'));
+      routing.singles.send(connection, {
+        group,
+        requests: encodeMemcached(command, args),
+        writes: command.flags.has('write'),
+      });
     if (isRefusal(command)) {
       const options = Buffer.from(args[1] as Uint8Array);
       if (options.readUInt32LE(MC_MODE) === MODE_SET) await send();

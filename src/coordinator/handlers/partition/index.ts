@@ -23,6 +23,7 @@ import { KEY_HANDLERS } from '../compare-and-set/for-other-groups.js';
 import { GROUP_SEARCH_HANDLERS } from '../search/groups.js';
 import type { ShardParts } from '../search/shards.js';
 import { waiting } from './everywhere/helpers.js';
+import { INVALIDATE_HANDLERS } from './everywhere/invalidate.js';
 import { EVERYWHERE_HANDLERS } from './everywhere/parts-of-groups.js';
 import { LINK_HANDLERS, refuseStranger } from './link.js';
 import { MAP_HANDLERS } from './map.js';
@@ -92,6 +93,7 @@ export const GROUP_HANDLERS = inCluster(
     ...MOVE_HANDLERS,
     ...ROSTER_HANDLERS,
     ...EVERYWHERE_HANDLERS,
+    ...INVALIDATE_HANDLERS,
     ...GROUP_SEARCH_HANDLERS,
   }),
 );

@@ -59,6 +59,7 @@ export class OwnClients {
     if (client === undefined || client.isClosed) {
       client = new InProcessClient(this.#parts, { isOwn: true, name: 'groups' });
       client.identity.isLink = true;
+      client.identity.isInternal = true;
       this.#clients.set(request[0], client);
     }
     const [, reply] = await Promise.all([client.call(['select', database]), client.call(request, true)]);

@@ -10,7 +10,7 @@ import { guestGroupOf } from '../../../rings/messages/guest-address.js';
 import { type FailureTimes, failureTimes } from '../../../rings/messages/trouble.js';
 import { NOT_JOINED } from '../membership/join-protocol.js';
 import { type ClusterMap, findGroup, type Group, type GroupId, type GroupNode, liveGroups } from '../protocol/map.js';
-import { abort, type DialOptions, dial, type LinkAddress, NoAnswer } from './dial.js';
+import { abort, type DialOptions, dial, type LinkAddress, NoAnswer, ticketOf } from './dial.js';
 import { type CallOptions, Link } from './link.js';
 import { addressKey, Liveness } from './liveness.js';
 import { awaitOutcomes, type BrokenLink } from './outcomes.js';
@@ -49,6 +49,8 @@ export class Links {
   });
   /** A map's groups by the `addressKey` of their leaders. */
   #leaders: { readonly map?: ClusterMap | undefined; readonly groups: Map<string, GroupId> } = { groups: new Map() };
+  /** The open links that have no ticket. */
+  readonly #toEarlierReleases = new Set<Socket>();
   #isClosed = false;
 
   /** `isLost`: a cluster without disks has given the group up. */
@@ -60,6 +62,11 @@ export class Links {
 
   get times(): FailureTimes {
     return failureTimes(this.#environment.config.current);
+  }
+
+  /** Whether a node of the cluster is known to run a release before 0.4.0. */
+  get hasEarlierRelease(): boolean {
+    return this.#toEarlierReleases.size !== 0;
   }
 
   /** The address at which nodes reach each other. */
@@ -123,10 +130,10 @@ export class Links {
     const opening = { address, isReplaceable: false, dialMs: 0, bytesRead: () => 0 };
     const opened = this.#silence.add({ ...opening, wait: () => 'owed', end: () => silent.abort() });
     try {
-      const socket = await dial(config.current, address, this.#map()?.cluster ?? '', {
-        ...options,
-        signal: silent.signal,
-      });
+      const cluster = this.#map()?.cluster ?? '';
+      const socket = await dial(config.current, address, cluster, { ...options, signal: silent.signal });
+      if (cluster !== '' && ticketOf(socket) === '')
+        this.#toEarlierReleases.add(socket.once('close', () => this.#toEarlierReleases.delete(socket)));
       const closed = this.#silence.add({
         ...{ address, wait, isReplaceable: options.settings !== undefined, dialMs: elapsed() - began },
         bytesRead: () => socket.bytesRead,

@@ -6,8 +6,10 @@
  * Next: `deliver` in forwarder.ts.
  */
 
+import type { Misses } from '../../../acceptor/clients/misses.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import type { Part } from '../../../acceptor/connection/exchange.js';
+import { commandByName } from '../../../config/commands/table.js';
 import { JOIN_NONE } from '../../../engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../../engine/layout/reply.js';
 import { BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, MARK_WRITES } from '../../../engine/layout/routes.js';
@@ -22,11 +24,13 @@ let chunk: Buffer = SCRATCH;
 let chunkView: DataView = SCRATCH_VIEW;
 /** Up to this size, a loop costs less than a native copy. */
 const LOOPED_MAX = 256;
+const MINUS = 0x2d;
 export const NO_REFERENCES: readonly never[] = [];
 
 export interface BundleHost {
   /** `count` is the number of replies that the part completes. */
   deliver(bundle: Bundle, part: Part, count: number): void;
+  readonly misses: Pick<Misses, 'replaces' | 'replyTo'>;
 }
 
 export class Bundle implements Forwarded {
@@ -46,6 +50,8 @@ export class Bundle implements Forwarded {
   #delivered = 0;
   /** What has arrived of a reply that spans chunks. */
   #begun: Part[] | undefined;
+  /** The same if that reply is an error, which may become a miss. False if it is none. */
+  #error: string | false | undefined;
 
   constructor(host: BundleHost, sender: Connection, exchange: number, source: number, text: string) {
     this.host = host;
@@ -75,13 +81,22 @@ export class Bundle implements Forwarded {
   }
 
   rewind(): string {
+    this.#error = undefined;
     this.#begun = undefined;
     return this.#text.slice(this.#startOf(this.answered));
   }
 
-  /** The first request that has no reply yet. */
-  protected nextRequest(): string {
-    return this.#text.slice(this.#startOf(this.answered), this.#startOf(this.answered + 1));
+  /** The first request that has no reply yet. The framer has written it, so it is a well-formed array of bulk strings. */
+  protected nextWords(): string[] {
+    const request = this.#text.slice(this.#startOf(this.answered), this.#startOf(this.answered + 1));
+    const words: string[] = [];
+    for (let at = request.indexOf('$'); at < request.length; ) {
+      const start = request.indexOf('\n', at) + 1;
+      const end = start + Number(request.slice(at + 1, start - 2));
+      words.push(request.slice(start, end));
+      at = end + 2;
+    }
+    return words;
   }
 
   #startOf(request: number): number {
@@ -90,6 +105,39 @@ export class Bundle implements Forwarded {
   }
 
   take(piece: Buffer): void {
+    if (this.#error === undefined) this.#error = piece[0] === MINUS ? '' : false;
+    if (this.#error === false) this.takePiece(piece);
+    else this.#error += piece.toString('latin1');
+  }
+
+  answer(bytes: Buffer, start: number, end: number): void {
+    const begun = this.#error;
+    this.#error = undefined;
+    if (begun === false || (begun === undefined && bytes[start] !== MINUS)) this.takeReply(bytes, start, end);
+    else this.#refuse(((begun ?? '') + bytes.toString('latin1', start, end)).slice(1, -2));
+  }
+
+  #refuse(error: string): void {
+    const reply = this.#missFor(error) ?? Buffer.from(`-${error}\r\n`, 'latin1');
+    this.takeReply(reply, 0, reply.length);
+  }
+
+  #missFor(error: string): Buffer | undefined {
+    if (!this.host.misses.replaces(this.sender, error)) return undefined;
+    const [name = '', ...words] = this.nextWords();
+    const command = commandByName(name);
+    return (
+      command &&
+      this.host.misses.replyTo(
+        this.sender,
+        error,
+        command,
+        words.map((word) => Buffer.from(word, 'latin1')),
+      )
+    );
+  }
+
+  protected takePiece(piece: Buffer): void {
     this.#keep(piece);
   }
 
@@ -102,7 +150,7 @@ export class Bundle implements Forwarded {
     this.#begun.push({ shard: this.source, from, start: 0, end: from.length, references: NO_REFERENCES, isOwn: true });
   }
 
-  answer(bytes: Buffer, start: number, end: number): void {
+  protected takeReply(bytes: Buffer, start: number, end: number): void {
     if (this.#begun === undefined && used + fragmentSize(end - start) <= SCRATCH.length) {
       this.#writeHeader(SCRATCH_VIEW, used, end - start);
       copyToScratch(used + GATHER_HEADER, bytes, start, end);
@@ -137,11 +185,11 @@ export class Bundle implements Forwarded {
   }
 
   fail(which: 'all' | 'writes'): void {
+    this.#error = undefined;
     this.#begun = undefined;
     for (const end = which === 'all' ? this.count : this.#endOfWrites(); this.answered < end; ) {
       const mayBeDone = this.tries !== 0 && (this.markOf(this.answered) & MARK_WRITES) !== 0;
-      const error = Buffer.from(`-${mayBeDone ? UNKNOWN_OUTCOME : GROUP_DOWN}\r\n`);
-      this.answer(error, 0, error.length);
+      this.#refuse(mayBeDone ? UNKNOWN_OUTCOME : GROUP_DOWN);
     }
     this.flush();
   }

@@ -2,9 +2,6 @@
  * Sends the requests that the framer has set aside for other groups (engine/wire/forward.ts) over the shared relays, and
  * passes their replies to their exchanges.
  *
- * Forwarded replies are copies, which occupy memory until the client reads them. So a client has a limit on requests
- * in flight, which follows the size of its replies.
- *
  * Next: relays.ts chooses the relay.ts that sends each bundle. Replies return to `deliver`, and go through
  * `deliverRemote` in acceptor/turn/dispatcher.ts to the connection.
  */
@@ -17,65 +14,31 @@ import { CONN_SCREENED } from '../../../engine/layout/connection.js';
 import { SHARDS_MAX } from '../../../engine/layout/placement.js';
 import { BUNDLE_COUNT, BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_FORWARD_LIMIT } from '../../../engine/layout/routes.js';
 import { bufferOver } from '../../../shards/wasm/buffer-over.js';
-import { copyOf } from '../../../shards/wasm/copy.js';
 import { Bundle, type BundleHost } from './bundle.js';
-import { GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
-import { encodeBundle, errorAmidValues, MARK_CONTINUES, trimReply } from './memcached-requests.js';
+import { MemcachedBundle } from './memcached-bundle.js';
+import { encodeBundle } from './memcached-requests.js';
 import type { Relays } from './relays.js';
 import type { RouteTable } from './route-table.js';
+import { hasByteShare, holdAtLimit, holdForReplies, noteReplies } from './send-window.js';
 import type { ForwardingParts } from './single-forwarder.js';
 import { TrackedBundle, TrackedWholeBundle } from './tracked-bundle.js';
 import { WholeBundle } from './whole-bundle.js';
 
-const NOTHING = Buffer.alloc(0);
-
-/** A bundle of memcached requests (memcached-requests.ts). */
-export class MemcachedBundle extends Bundle {
-  protocol = 0;
-  /** Ends the client's connection: an error amid the values of a `get` or quiet requests could not be told apart. */
-  failure: string | undefined;
-  #pieces: Buffer[] = [];
-
-  override rewind(): string {
-    this.#pieces = [];
-    return super.rewind();
-  }
-
-  override take(piece: Buffer): void {
-    this.#pieces.push(copyOf(piece, 0, piece.length));
-  }
-
-  override answer(bytes: Buffer, start: number, end: number): void {
-    const last = bytes.subarray(start, end);
-    const whole = this.#pieces.length === 0 ? last : Buffer.concat([...this.#pieces.splice(0), last]);
-    const isContinued = (this.markOf(this.answered) & MARK_CONTINUES) !== 0;
-    const reply = trimReply(whole, this.protocol, isContinued);
-    if (isContinued) this.failure ??= errorAmidValues(reply);
-    super.answer(reply, 0, reply.length);
-  }
-
-  override fail(): void {
-    this.failure = this.tries !== 0 && this.writes ? UNKNOWN_OUTCOME : GROUP_DOWN;
-    while (!this.isDone) super.answer(NOTHING, 0, 0);
-    this.flush();
-  }
-}
-
-const FORWARD_LIMIT_MAX = 2048;
-/** Roughly the bytes of replies that a client's requests in flight should bring. */
-const IN_FLIGHT_REPLY_BYTES = 4 * 1024 ** 2;
 /** A client is closed if its replies are so much larger than expected that this many bytes wait for it. */
 const BUFFERED_MAX = 1024 ** 3;
 
 export class Forwarder implements Forwarding, BundleHost {
+  readonly misses: BundleHost['misses'];
   readonly #server: ForwardingParts;
   readonly #table: RouteTable;
   readonly #relays: Relays;
   /** The acceptor's memory. */
   readonly #memory: Buffer;
+  readonly #longSenders = new Set<Connection>();
 
   constructor(server: ForwardingParts, table: RouteTable, relays: Relays) {
     this.#server = server;
+    this.misses = server.misses;
     this.#table = table;
     this.#relays = relays;
     const { bytes } = server.acceptor.engine;
@@ -108,11 +71,12 @@ export class Forwarder implements Forwarding, BundleHost {
       connection.forwarded += bundle.count;
       this.#relays.shared(group, connection).send(bundle);
     }
-    if (bundles !== 0 && connection.forwarded >= connection.forwardLimit) {
-      connection.forwardLimit = Math.min(2 * connection.forwardLimit, FORWARD_LIMIT_MAX);
-      holdForReplies(connection);
-    }
+    if (bundles !== 0) holdAtLimit(connection);
     return bundles;
+  }
+
+  maySendMore(connection: Connection): boolean {
+    return hasByteShare(this.#longSenders, connection);
   }
 
   #bundle(connection: Connection, source: number, start: number, end: number): Bundle {
@@ -127,6 +91,7 @@ export class Forwarder implements Forwarding, BundleHost {
     }
     const text = encodeBundle(this.#memory.subarray(start, end)).toString('latin1');
     const bundle = new MemcachedBundle(this, connection, exchange, source, text);
+    bundle.frames = this.#memory.toString('latin1', start, end);
     bundle.protocol = records.protocol(connection);
     return bundle;
   }
@@ -140,8 +105,7 @@ export class Forwarder implements Forwarding, BundleHost {
     const isLast = bundle.isDone && count !== 0;
     if (bundle instanceof MemcachedBundle && bundle.failure !== undefined)
       exchange.failure = memcachedError(Buffer.from(`-${bundle.failure}\r\n`));
-    if (isLast && bundle.replyBytes * sender.forwardLimit > IN_FLIGHT_REPLY_BYTES * bundle.count)
-      sender.forwardLimit = Math.ceil((IN_FLIGHT_REPLY_BYTES * bundle.count) / bundle.replyBytes);
+    if (isLast) noteReplies(sender, bundle.count, bundle.replyBytes);
     if (part.isOwn === true && sender.heldBytes + sender.output.buffered > BUFFERED_MAX) sender.socket.destroy();
     sender.forwarded -= count;
     if (sender.forwarded === 0) this.#relays.releaseSender(sender);
@@ -154,9 +118,4 @@ export class Forwarder implements Forwarding, BundleHost {
       if (connection !== undefined && connection.forwarded !== 0) holdForReplies(connection);
     }
   }
-}
-
-function holdForReplies(connection: Connection): void {
-  if (!connection.awaitsForwarded) connection.hold();
-  connection.awaitsForwarded = true;
 }

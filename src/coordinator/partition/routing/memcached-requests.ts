@@ -111,6 +111,12 @@ export function errorAmidValues(reply: Buffer): string | undefined {
   return reply[0] === SERVER_ERROR.charCodeAt(0) ? reply.toString('latin1', SERVER_ERROR.length).trimEnd() : undefined;
 }
 
+/** Whether a trimmed reply says that the owner cannot serve its keys at present. */
+export function isOutage(reply: Buffer, protocol: number): boolean {
+  if (protocol !== PROTOCOL_MEMCACHED_BINARY) return errorAmidValues(reply)?.startsWith('CLUSTERDOWN ') === true;
+  return reply.length >= B.BINARY_HEADER && reply.readUInt16BE(6) === B.STATUS_TEMPORARY;
+}
+
 /** Turns a bundle of frames into one of requests. */
 export function encodeBundle(frames: Buffer): Buffer {
   const count = frames.readUInt32LE(BUNDLE_COUNT);

@@ -6,6 +6,16 @@ import type { Command } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
 
 export const CROSS_SLOT = new Failure("CROSSSLOT Keys in request don't hash to the same slot");
+export const STILL_MOVING = new Failure(
+  "CLUSTERDOWN the key's slot is moving to another group, and the move has stalled",
+);
+
+/** The errors of a confined script (cross-slot.ts), which has changed nothing. Other nodes know them by their texts. */
+export const BEYOND_SLOT = new Failure('CROSSSLOT the script has not run, because it reaches beyond one slot');
+export const IN_OTHER_BIN = 'CROSSSLOT the script has not run, because this group does not own bin ';
+
+/** The commands that `reachRefusal` checks. */
+export const MAY_REACH: readonly string[] = ['move', 'copy', 'sort', 'sort_ro'];
 
 /** The error for a command that would use more than its keys' slot or database. */
 export function reachRefusal({ name }: Command, args: readonly Uint8Array[], database: number): Failure | undefined {

@@ -65,6 +65,11 @@ export class Relays {
     return own === undefined ? sender.forwarded === 0 : [...own.values()].every(({ fits }) => fits());
   }
 
+  /** Whether the other nodes check the client's next requests against its user's rules. */
+  isRestricted(sender: Connection): boolean {
+    return sender.user?.isUnrestricted === false && this.#own.has(sender);
+  }
+
   /** The caller must count its request in `Connection.forwarded`. */
   own(group: GroupId, sender: Connection): Relay {
     const own = this.#own.get(sender) ?? new Map<GroupId, ExclusiveRelay>();

@@ -24,10 +24,9 @@ import {
 import type { Engine } from '../../../shards/wasm/engine.js';
 import { binOf, type ClusterMap, type GroupId, soleOwnerOf } from '../protocol/map.js';
 import type { GroupState } from '../protocol/state.js';
+import { MAY_REACH } from './refusals.js';
 
 export type Request = Pick<AcceptorRequest, 'args' | 'frame'>;
-
-const MAY_REACH: readonly string[] = ['move', 'copy', 'sort', 'sort_ro'];
 
 export const routeOf = (place: number): number => place >>> PLACE_ROUTE_SHIFT;
 
@@ -92,8 +91,12 @@ export class RouteTable {
   }
 
   /** ROUTE_HERE, ROUTE_WAIT, or a higher number that stands for another group until the next update. */
+  routeOfBin(bin: number): number {
+    return this.isDivided ? (this.#routes[bin] as number) : ROUTE_HERE;
+  }
+
   routeOfSlot(database: number, slot: number): number {
-    return this.isDivided ? (this.#routes[binOf(database, slot)] as number) : ROUTE_HERE;
+    return this.routeOfBin(binOf(database, slot));
   }
 
   routeOfKey(database: number, key: Uint8Array): number {

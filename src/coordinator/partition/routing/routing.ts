@@ -11,6 +11,7 @@ import type { Environment } from '../../../acceptor/environment.js';
 import type { Replication } from '../../../acceptor/replication/replication.js';
 import { slotOf } from '../../../base/slots.js';
 import { blocks } from '../../../config/commands/blocking.js';
+import { runsScript } from '../../../config/commands/queueing.js';
 import type { Command } from '../../../config/commands/table.js';
 import { ROUTE_ELSEWHERE, ROUTE_HERE, ROUTE_WAIT } from '../../../engine/layout/bins.js';
 import { CONN_CLUSTERED } from '../../../engine/layout/connection.js';
@@ -20,12 +21,13 @@ import { Failure } from '../../../rings/messages/value.js';
 import type { Groups } from '../groups.js';
 import { IncomingLinks, type IncomingParts } from '../links/incoming.js';
 import { binOf, type Claim, type ClusterMap, findGroup, type GroupId } from '../protocol/map.js';
+import { CrossSlot } from './cross-slot.js';
 import { Forwarder } from './forwarder.js';
-import { CROSS_SLOT, reachRefusal } from './refusals.js';
+import { reachRefusal, STILL_MOVING } from './refusals.js';
 import { Relays } from './relays.js';
 import { type Request, RouteTable, routeOf } from './route-table.js';
 import { settleRequests } from './settle.js';
-import { type ForwardingParts, SingleForwarder } from './single-forwarder.js';
+import { type Here, SingleForwarder, type SingleParts } from './single-forwarder.js';
 import { splitOf } from './split.js';
 
 /** A request that has been passed on this often is passed on again only by a node that is up to date with its log. */
@@ -34,19 +36,18 @@ export const HOPS_MAX = 8;
 
 const WAIT = Symbol('wait');
 /** The next step for a request. Undefined: run it here. A function sends it elsewhere. */
-export type Plan = undefined | typeof WAIT | Failure | (() => Promise<Answer>);
+export type Plan = undefined | typeof WAIT | Failure | (() => Promise<Answer | undefined>);
 /** Undefined: run the request here. A promise of undefined: route it again. */
 export type Diversion = undefined | Failure | Promise<Answer | undefined>;
 
 /** A longer request is assumed to have a key in any bin that is changing hands. */
 const SEARCHED_MAX = 2048;
 
-const STILL_MOVING = new Failure("CLUSTERDOWN the key's slot is moving to another group, and the move has stalled");
 const NO_OWNER = new Failure('CLUSTERDOWN the groups disagree about who owns the key');
 
 type Parts = Environment &
   IncomingParts &
-  ForwardingParts & {
+  SingleParts & {
     readonly replication: () => Replication | undefined;
     readonly watches: { spoil(isLost: (watch: Watch) => boolean, ofGuards?: boolean): void };
   };
@@ -54,6 +55,7 @@ type Parts = Environment &
 export class Routing {
   readonly table: RouteTable;
   readonly singles: SingleForwarder;
+  readonly crossSlot: CrossSlot;
   readonly incoming: IncomingLinks;
   readonly #server: Parts;
   readonly #groups: Groups;
@@ -74,6 +76,7 @@ export class Routing {
     this.#groups = groups;
     this.incoming = new IncomingLinks(server);
     this.table = new RouteTable(engine);
+    this.crossSlot = new CrossSlot(server, this.table);
     this.singles = new SingleForwarder(server, relays);
     this.#forwarder = new Forwarder(server, this.table, relays);
     groups.onChange((change) => {
@@ -120,17 +123,18 @@ export class Routing {
 
   /**
    * Decides where a request with keys runs, and takes it there unless that is here. It must have passed the ACL check.
+   * `runHere` runs this group's share of one that is split.
    */
-  divert(client: Client, command: Command, request: Request): Diversion {
-    return this.carryOut(client.connection, () => this.plan(client, command, request));
+  divert(client: Client, command: Command, request: Request, runHere: Here['run']): Diversion {
+    return this.carryOut(client.connection, () => this.#plan(client, command, request, runHere));
   }
 
-  plan(client: Client, command: Command, request: Request): Plan {
+  #plan(client: Client, command: Command, request: Request, run: Here['run']): Plan {
     const { connection } = client;
     const database = this.#server.acceptor.records.database(connection);
     const place = this.table.locate(command, request, database);
     const maySplit = splitOf(command) !== undefined && !this.isRedirected(connection);
-    const refusal = this.#refusal(place, maySplit, command, request, database);
+    const refusal = this.#refusal(client, place, maySplit, command, request);
     if (refusal !== undefined) return refusal;
     if ((place & PLACE_SCATTERED) === 0) {
       // Plain commands share a relay, as in the framer. Otherwise the end of a move would open a link for every client
@@ -147,26 +151,22 @@ export class Routing {
       i % step === 0 && this.table.routeOfKey(0, key) === ROUTE_WAIT;
     if (this.#routes?.includes(ROUTE_WAIT) && (request.args.length > SEARCHED_MAX || request.args.some(isMoving)))
       return WAIT;
-    return () => this.singles.split(ownerOf, client, command, request.args);
+    const group = this.#routes?.includes(ROUTE_HERE) ? this.table.ownerOf(ROUTE_HERE) : undefined;
+    return () => this.singles.split(ownerOf, client, command, request.args, { group, run });
   }
 
   /** The error for a command that may not join a transaction. */
-  queueRefusal({ connection }: Client, command: Command, request: Request): Failure | undefined {
-    const database = this.#server.acceptor.records.database(connection);
-    const place = this.table.locate(command, request, database);
-    return this.#refusal(place, false, command, request, database) ?? this.#moved(connection, place);
+  queueRefusal(client: Client, command: Command, request: Request): Failure | undefined {
+    const { connection } = client;
+    const place = this.table.locate(command, request, this.#server.acceptor.records.database(connection));
+    const maySplit = (splitOf(command) !== undefined || runsScript(command)) && this.crossSlot.splits(client);
+    return this.#refusal(client, place, maySplit, command, request) ?? this.#moved(connection, place);
   }
 
-  #refusal(
-    place: number,
-    maySplit: boolean,
-    command: Command,
-    request: Request,
-    database: number,
-  ): Failure | undefined {
-    if (this.table.isCross(place) && !maySplit) return CROSS_SLOT;
-    const mayReach = this.table.hasSlotRules && (place & PLACE_REACHING) !== 0;
-    return mayReach ? reachRefusal(command, request.args, database) : undefined;
+  #refusal(client: Client, place: number, maySplit: boolean, command: Command, request: Request): Failure | undefined {
+    if (this.table.isCross(place) && !maySplit) return this.crossSlot.refuse(client);
+    if (!this.table.hasSlotRules || (place & PLACE_REACHING) === 0) return undefined;
+    return reachRefusal(command, request.args, this.#server.acceptor.records.database(client.connection));
   }
 
   /** The plan for keys that have one route. */
@@ -203,6 +203,9 @@ export class Routing {
   /** Follows a request's plan, which is made anew after every wait. */
   carryOut(connection: Connection, plan: () => Plan): Diversion {
     const first = plan();
+    // After a change of the routes, the request could overtake those that have taken the old one.
+    if (connection.forwarded !== 0 && (connection.awaitsForwarded || first === WAIT))
+      return this.#takeAway(connection, plan, async () => void (await this.singles.afterEarlier(connection)));
     return first === undefined || first instanceof Failure ? first : this.#takeAway(connection, plan, first);
   }
 

@@ -1,4 +1,8 @@
-/** Forwards the requests that the acceptor sees one by one. Only scripts and transactions have others in flight. */
+/**
+ * Forwards the requests that the acceptor sees one by one. Most *overlap* with their client's other requests: they
+ * follow those on the same relays, and hold the connection only until this node has done its own part. A request that
+ * takes another relay first waits for the earlier replies, and holds the connection until its own.
+ */
 
 import { setTimeout as after } from 'node:timers/promises';
 import { type BlockEnd, UNBLOCKED } from '../../../acceptor/clients/blocked.js';
@@ -8,26 +12,32 @@ import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
 import { nameOf } from '../../../acceptor/clients/tracking/tracking.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
+import { encodeReply } from '../../../acceptor/connection/resp.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import { atOnce } from '../../../acceptor/scheduling/slices.js';
+import { takeBytes } from '../../../acceptor/shards/reference.js';
+import { ARGS_AT_ONCE } from '../../../acceptor/turn/acceptor-requests.js';
 import { eachKey, isWord } from '../../../config/commands/find-keys.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import type { Command } from '../../../config/commands/table.js';
-import { Failure } from '../../../rings/messages/value.js';
+import { Failure, type Value } from '../../../rings/messages/value.js';
 import { RELAY_LIBRARY } from '../links/dial.js';
 import type { GroupId } from '../protocol/map.js';
 import { Call, type CallOptions, encodeRequests, type Received, type Words } from './call.js';
 import type { Relay } from './relay.js';
 import type { Relays } from './relays.js';
-import { divide, join } from './split.js';
+import { holdAtLimit, noteReplies } from './send-window.js';
+import { divide, join, type Share } from './split.js';
 
-/** A longer share of a request gets a relay of its own. */
-const SHARED_MAX = 16 * 1024;
+/** A longer request gets a relay of its own. */
+export const SHARED_MAX = 512 * 1024;
 /** A tracking client that has read more keys than this must drop all its keys. */
 const INVALIDATED_MAX = 1024;
 /** XREAD's and XREADGROUP's options are among their first arguments. */
 const OPTIONS_MAX = 64;
-const SCRIPT_MAX = 1024 ** 2;
+const MINUS = 0x2d;
+export const SCRIPT_MAX = 1024 ** 2;
 /** A relay remembers far fewer scripts than the other node's cache holds. */
 const KNOWN_SCRIPTS_MAX = 64;
 /** Returns a blocking command to the node of its client, with its arguments as they are now, in base64. */
@@ -35,16 +45,20 @@ const ROUTE_AGAIN = 'TRYAGAIN route this again: ';
 /** That node may have yet to hear of the move. */
 const ROUTE_AGAIN_MS = 10;
 
-export type ForwardingParts = RequestParts &
-  SchedulingParts &
-  ClientParts &
-  Pick<TrackingParts, 'tracking'> & {
-    /** Looks up a script by its digest, or else adds it to this node's cache. One byte per character. */
-    readonly sourceOf: (text: string, isSha: boolean) => string | undefined;
-  };
+export type ForwardingParts = RequestParts & SchedulingParts & ClientParts & Pick<TrackingParts, 'tracking'>;
+
+export type SingleParts = ForwardingParts & {
+  /** Looks up a script by its digest, or else adds it to this node's cache. One byte per character. */
+  readonly sourceOf: (text: string, isSha: boolean) => string | undefined;
+};
 
 export const begins = (reply: Received, text: string): boolean =>
   !(reply instanceof Failure) && Buffer.concat(reply, text.length).toString('latin1') === text;
+
+export function errorOf(reply: Received): string | undefined {
+  if (reply instanceof Failure) return reply.text;
+  return reply[0]?.[0] === MINUS ? Buffer.concat(reply).toString('latin1', 1).trimEnd() : undefined;
+}
 
 const mayBlock = (command: Command, args: readonly Uint8Array[]): boolean =>
   command.flags.has('blocking') &&
@@ -55,6 +69,32 @@ export const mayWrite = (command: Command): boolean =>
 
 export const answerOf = (reply: Received): Answer => (reply instanceof Failure ? reply : new Pieces(reply));
 
+const bytesOf = (chunks: readonly Uint8Array[]): number => chunks.reduce((sum, { length }) => sum + length, 0);
+
+/** Whether a request is short enough to be encoded in one step, and to share a relay. */
+export const isShort = (args: readonly Uint8Array[]): boolean =>
+  args.length <= ARGS_AT_ONCE && bytesOf(args) <= SHARED_MAX;
+
+/** Whether the client has sent nothing after its oldest unanswered request, which may then be sent again. */
+export const isLone = (sender: Connection): boolean =>
+  sender.exchanges.length + sender.staged <= 1 && !sender.isInCommand;
+
+/** Encoded requests for one group. Only the last reply is kept. */
+export interface Parcel extends CallOptions {
+  readonly group: GroupId;
+  readonly requests: readonly Uint8Array[];
+}
+
+export function parcelOf(group: GroupId, requests: readonly Words[], writes: boolean): Parcel {
+  return { group, requests: atOnce(encodeRequests(requests)), writes, count: requests.length };
+}
+
+/** This node's group, and how to run its share of a request. */
+export interface Here {
+  readonly group: GroupId | undefined;
+  readonly run: (args: readonly Uint8Array[]) => Answer | Promise<Answer>;
+}
+
 function displacedIn(reply: readonly Buffer[]): Displaced {
   const words = Buffer.concat(reply)
     .toString('latin1', 1 + ROUTE_AGAIN.length)
@@ -62,11 +102,21 @@ function displacedIn(reply: readonly Buffer[]): Displaced {
   return new Displaced(words.map((word) => Buffer.from(word, 'base64')));
 }
 
+/** Runs this node's part of the client's current command. A move waits for that part, but not for the others. */
+export async function runShare(sender: Connection, run: () => Answer | Promise<Answer>): Promise<Received> {
+  const { commands } = sender;
+  sender.isDiverted = false;
+  const answer = await run();
+  if (sender.commands === commands) sender.isDiverted = true;
+  if (answer instanceof Pieces) return answer.pieces.map(takeBytes);
+  return answer instanceof Failure ? answer : [encodeReply(answer as Value, 2)];
+}
+
 export class SingleForwarder {
-  readonly #server: ForwardingParts;
+  readonly #server: SingleParts;
   readonly relays: Relays;
 
-  constructor(server: ForwardingParts, relays: Relays) {
+  constructor(server: SingleParts, relays: Relays) {
     this.#server = server;
     this.relays = relays;
   }
@@ -83,6 +133,41 @@ export class SingleForwarder {
     relay.send(call);
     onSent?.();
     return call.reply;
+  }
+
+  /** Resolves when the requests before the client's current command have been answered. Undefined if they have. */
+  afterEarlier(sender: Connection): Promise<void> | undefined {
+    return sender.exchanges.length === 0 ? undefined : this.#server.acceptor.units.afterReplies(sender);
+  }
+
+  /**
+   * Sends parcels behind the client's earlier requests, calls `runHere` for this node's part, and resolves to all replies.
+   * With `isLast`, the client's next request starts when this node is done. No wait may come between choosing the groups
+   * and this call, because the routes could change.
+   */
+  async scatter<Own = undefined>(
+    sender: Connection,
+    parcels: readonly Parcel[],
+    runHere?: () => Own | Promise<Own>,
+    isLast = true,
+  ): Promise<[Received[], Own]> {
+    const { onProposed } = sender;
+    const replies = parcels.map((parcel) => {
+      const call = new Call(sender, parcel.requests, parcel);
+      this.relays.shared(parcel.group, sender).send(call);
+      return call.reply;
+    });
+    sender.forwarded++;
+    if (parcels.length !== 0) holdAtLimit(sender);
+    try {
+      const own = runHere && (await runHere());
+      if (isLast) onProposed?.(true);
+      const received = await Promise.all(replies);
+      noteReplies(sender, 1, bytesOf(received.flatMap((reply) => (reply instanceof Failure ? [] : reply))));
+      return [received, own as Own];
+    } finally {
+      if (--sender.forwarded === 0) this.relays.releaseSender(sender);
+    }
   }
 
   /** Whether the client's current request may use `pipelined`. */
@@ -119,27 +204,51 @@ export class SingleForwarder {
       const reply = await this.ask(relay, sender, [[command.name, args]], how, pass);
       if (!begins(reply, '-NOSCRIPT')) return reply;
       scripts.clear();
-      if (sender.exchanges.length + sender.staged > 1 || sender.isInCommand) return reply;
+      if (!isLone(sender)) return reply;
       sender.hold();
       return this.ask(relay, sender, [whole], how, () => sender.release());
     });
   }
 
-  /** Sends one encoded request, unchecked by the other node: on the shared relay, unless it is long. */
-  send(group: GroupId, sender: Connection, request: readonly Uint8Array[], writes: boolean): Promise<Received> {
-    const call = new Call(sender, request, { writes });
-    const isLong = request.reduce((sum, { length }) => sum + length, 0) > SHARED_MAX;
-    const exclusive = isLong ? this.relays.exclusive(group, sender) : undefined;
-    (exclusive?.relay ?? this.relays.shared(group, sender)).send(call);
-    return exclusive === undefined ? call.reply : call.reply.finally(exclusive.end);
+  /** Sends one request, which the other node does not check against the user's rules. It overlaps unless it is long. */
+  async send(sender: Connection, parcel: Parcel): Promise<Received> {
+    if (bytesOf(parcel.requests) <= SHARED_MAX) return (await this.scatter(sender, [parcel]))[0][0] as Received;
+    await this.afterEarlier(sender);
+    return this.#sendAlone(sender, parcel);
+  }
+
+  #sendAlone(sender: Connection, parcel: Parcel): Promise<Received> {
+    const call = new Call(sender, parcel.requests, parcel);
+    const { relay, end } = this.relays.exclusive(parcel.group, sender);
+    relay.send(call);
+    return call.reply.finally(end);
+  }
+
+  async #sendLong(
+    group: GroupId,
+    sender: Connection,
+    command: Command,
+    args: readonly Uint8Array[],
+  ): Promise<Received> {
+    const requests = await this.#server.slices.run(encodeRequests([[command.name, args]]));
+    await this.afterEarlier(sender);
+    return this.#sendAlone(sender, { group, requests, writes: mayWrite(command) });
   }
 
   /** For a command that never waits, and uses no keys besides those that this node has checked. */
   async forwardShared(group: GroupId, client: Client, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
-    const request = await this.#server.slices.run(encodeRequests([[command.name, args]]));
-    const reply = await this.send(group, client.connection, request, mayWrite(command));
+    const { connection } = client;
+    const reply = await (isShort(args)
+      ? this.send(connection, parcelOf(group, [[command.name, args]], mayWrite(command)))
+      : this.#sendLong(group, connection, command, args));
     this.forbidCaching(client, command, args);
-    return answerOf(reply);
+    return answerOf(this.#orMiss(connection, command, args, reply));
+  }
+
+  #orMiss(sender: Connection, command: Command, args: readonly Uint8Array[], reply: Received): Received {
+    const error = errorOf(reply);
+    const miss = error === undefined ? undefined : this.#server.misses.replyTo(sender, error, command, args);
+    return miss === undefined ? reply : [miss];
   }
 
   async forward(group: GroupId, client: Client, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
@@ -150,6 +259,7 @@ export class SingleForwarder {
     // A wait that went through this node would fail when this node stops.
     if (how.isPatient && connection.hops !== 0 && client.libraryName === RELAY_LIBRARY)
       return new Failure(ROUTE_AGAIN + args.map((arg) => Buffer.from(arg).toString('base64')).join());
+    if (connection.exchanges.length !== 0) await this.afterEarlier(connection);
     const { relay, end } = this.relays.exclusive(group, connection, connection.user);
     const sent = this.ask(relay, connection, [[command.name, args]], how);
     const whole = this.withSource(command, args);
@@ -195,26 +305,35 @@ export class SingleForwarder {
     return ended === 'error' && (begins(reply, '*-1') || begins(reply, '_')) ? UNBLOCKED : reply;
   }
 
-  /**
-   * Sends each group its keys of an MGET, DEL or the like, and joins the replies. This node's own share takes a relay
-   * too, and so is served like any request.
-   */
+  /** Sends each group its keys of an MGET, DEL or the like, and joins the replies. */
   async split(
     ownerOf: (key: Uint8Array) => GroupId,
     client: Client,
     command: Command,
     args: readonly Uint8Array[],
+    here: Here,
   ): Promise<Answer> {
     const { slices } = this.#server;
-    const shares = await slices.run(divide(command, args, ownerOf));
-    const replies = await Promise.all(
-      [...shares].map(async ([group, share]) => {
-        const request = await slices.run(encodeRequests([[command.name, share.args]]));
-        return this.send(group, client.connection, request, mayWrite(command));
-      }),
-    );
+    const { connection } = client;
+    const dividing = divide(command, args, ownerOf);
+    // The routes may change while a long request is divided, so this node's share of it takes a relay too.
+    const shares = isShort(args) ? atOnce(dividing) : await slices.run(dividing);
+    const replies = await (isShort(args)
+      ? this.#scatterShares(connection, command, shares, here)
+      : Promise.all(shares.map((share) => this.#sendLong(share.group, connection, command, share.args))));
     this.forbidCaching(client, command, args);
-    return slices.run(join(command, [...shares.values()], replies));
+    const found = shares.map((share, i) => this.#orMiss(connection, command, share.args, replies[i] as Received));
+    return slices.run(join(command, shares, found));
+  }
+
+  async #scatterShares(sender: Connection, command: Command, shares: Share[], here: Here): Promise<Received[]> {
+    const own = shares.find(({ group }) => group === here.group);
+    const parcels = shares
+      .filter((share) => share !== own)
+      .map(({ group, args }) => parcelOf(group, [[command.name, args]], mayWrite(command)));
+    if (own === undefined) return (await this.scatter(sender, parcels))[0];
+    const [replies, reply] = await this.scatter(sender, parcels, () => runShare(sender, () => here.run(own.args)));
+    return replies.toSpliced(shares.indexOf(own), 0, reply);
   }
 
   /** This node does not hear of changes in other groups, so a tracking client must not keep what it has read there. */

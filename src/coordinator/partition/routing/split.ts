@@ -11,6 +11,7 @@ const KEYS_PER_STEP = 128;
 
 /** The keys of one group. */
 export interface Share {
+  readonly group: string;
   readonly args: Uint8Array[];
   /** Each key's position among the request's keys. */
   readonly positions: number[];
@@ -20,19 +21,18 @@ export function splitOf({ spec }: Command): Split | undefined {
   return spec.split ?? spec.splitByGroup;
 }
 
-/** Returns the shares by owner. */
 export function* divide(
   { keys }: Command,
   args: readonly Uint8Array[],
   ownerOf: (key: Uint8Array) => string,
-): Steps<Map<string, Share>> {
+): Steps<Share[]> {
   const step = keys[0]?.step ?? 1;
   // What follows the keys, such as the path of JSON.MGET, goes into every share.
   const keysEnd = args.length + 1 + (keys[0]?.last ?? -1);
   const shares = new Map<string, Share>();
   for (let at = 0, position = 0; at < keysEnd; position++) {
     const owner = ownerOf(args.at(at) as Uint8Array);
-    const share = shares.get(owner) ?? { args: [], positions: [] };
+    const share = shares.get(owner) ?? { group: owner, args: [], positions: [] };
     shares.set(owner, share);
     share.positions.push(position);
     for (const end = at + step; at < end; at++) share.args.push(args.at(at) as Uint8Array);
@@ -40,7 +40,7 @@ export function* divide(
   }
   for (const share of shares.values())
     for (let at = keysEnd; at < args.length; at++) share.args.push(args.at(at) as Uint8Array);
-  return shares;
+  return [...shares.values()];
 }
 
 /** Decodes one reply, with its strings as bytes. */

@@ -11,11 +11,11 @@ import { WholeBundle } from './whole-bundle.js';
 
 function tracked(Base: typeof Bundle): typeof Bundle {
   return class extends Base {
-    override answer(bytes: Buffer, start: number, end: number): void {
-      const keys = keysReadBy(this.nextRequest());
+    protected override takeReply(bytes: Buffer, start: number, end: number): void {
+      const keys = keysReadBy(this.nextWords());
       const message = keys?.length === 0 ? '' : invalidationText(keys, true);
       const reply = Buffer.concat([bytes.subarray(start, end), Buffer.from(message, 'latin1')]);
-      super.answer(reply, 0, reply.length);
+      super.takeReply(reply, 0, reply.length);
     }
   };
 }
@@ -24,21 +24,8 @@ export const TrackedBundle: typeof Bundle = tracked(Bundle);
 export const TrackedWholeBundle: typeof Bundle = tracked(WholeBundle);
 
 /** Null stands for all keys. */
-function keysReadBy(request: string): string[] | null {
-  const [name = '', ...args] = wordsOf(request);
+function keysReadBy([name = '', ...args]: readonly string[]): string[] | null {
   const command = commandByName(name);
   if (command === undefined || command.subcommands.size !== 0) return null;
   return command.flags.has('write') ? [] : Array.from(eachKey(command, args), ({ key }) => key);
-}
-
-/** The framer has written the request, so it is a well-formed array of bulk strings. */
-function wordsOf(request: string): string[] {
-  const words: string[] = [];
-  for (let at = request.indexOf('$'); at < request.length; ) {
-    const start = request.indexOf('\n', at) + 1;
-    const end = start + Number(request.slice(at + 1, start - 2));
-    words.push(request.slice(start, end));
-    at = end + 2;
-  }
-  return words;
 }

@@ -18,13 +18,13 @@ export class WholeBundle extends Bundle {
     return super.rewind();
   }
 
-  override take(piece: Buffer): void {
+  protected override takePiece(piece: Buffer): void {
     if (this.sender.closed) return;
     this.#pieces ??= [];
     this.#pieces.push(copyOf(piece, 0, piece.length));
   }
 
-  override answer(bytes: Buffer, start: number, end: number): void {
+  protected override takeReply(bytes: Buffer, start: number, end: number): void {
     if (bytes !== this.#from || start !== this.#end) {
       this.flush();
       this.#from = bytes;

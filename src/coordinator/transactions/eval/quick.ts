@@ -20,6 +20,7 @@ import { CONN_REDIRECTED, CONN_SINGLE, CONN_SUBSCRIBED } from '../../../engine/l
 import { SCRATCH_LIST } from '../../../engine/layout/memory.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { seemsFull } from '../../request/catch-up.js';
+import { CONFINED } from '../runner/flags.js';
 import type { ScriptRun } from '../runner/run.js';
 import { type Program, repeat } from '../scripts/scripts.js';
 import { UpcomingKeys } from '../scripts/upcoming-keys.js';
@@ -163,7 +164,8 @@ export class QuickScripts {
     for (let frame = SCRATCH_LIST, from = 0; frame < last && frames.read(frame); frame = frames.endOf(frame)) {
       const { connection, end } = inputs[from] as ScriptInput;
       const client = server.clients.of(connection);
-      const isRepeated = bytes[frame + SCRIPT_IS_REPEATED] !== 0;
+      // In a partitioned cluster, a run's flags depend on the kind of its client.
+      const isRepeated = bytes[frame + SCRIPT_IS_REPEATED] !== 0 && !server.routing.isDivided;
       run = isRepeated ? repeat(run as ScriptRun, frames.keys, frames.args) : this.#describe(client, frame, kind);
       if (run === undefined) break;
       client.lastLocal = kind.command;
@@ -182,7 +184,9 @@ export class QuickScripts {
     const { keys, args } = this.#frames;
     const program = this.#find(frame, recent);
     const run = program && this.#server.scripts.describe(client, program, isReadOnly, keys, args);
-    return run instanceof Failure ? undefined : run;
+    if (run === undefined || run instanceof Failure) return undefined;
+    // The script may have to be split, so no later request must pass it.
+    return (run.flags & CONFINED) !== 0 && !client.isLink ? undefined : run;
   }
 
   #find(frame: number, recent: RecentScripts | undefined): Program | undefined {

@@ -29,7 +29,11 @@ export function gateRefusal(
 }
 
 /** Whether the user may no longer be allowed a queued command. A search, which is slow, depends on its index too. */
-export function mayHaveLostRights({ access }: TransactionParts, { user }: Connection, queue: CommandQueue): boolean {
+export function mayHaveLostRights(
+  { access }: Pick<TransactionParts, 'access'>,
+  { user }: Connection,
+  queue: CommandQueue,
+): boolean {
   return user?.isUnrestricted === false && (access.version !== queue.accessVersion || queue.has(COMMAND_SLOW));
 }
 

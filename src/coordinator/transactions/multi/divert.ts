@@ -5,6 +5,7 @@
 
 import type { Client } from '../../../acceptor/clients/client.js';
 import type { Answer } from '../../../acceptor/clients/handler.js';
+import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import { Watcher } from '../../../acceptor/clients/watcher.js';
 import type { CommandQueue } from '../../../acceptor/connection/command-queue.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
@@ -12,20 +13,24 @@ import { runsScript } from '../../../config/commands/queueing.js';
 import { type Command, subcommandByName } from '../../../config/commands/table.js';
 import { ROUTE_HERE } from '../../../engine/layout/bins.js';
 import { COMMAND_LOCAL } from '../../../engine/layout/command.js';
-import { PLACE_AWAY, PLACE_CROSS, PLACE_SLOT } from '../../../engine/layout/routes.js';
+import { PLACE_AWAY, PLACE_CROSS, PLACE_REACHING, PLACE_SLOT } from '../../../engine/layout/routes.js';
 import { readFrame } from '../../../rings/messages/frames.js';
 import { Failure, Raw } from '../../../rings/messages/value.js';
 import type { GroupId } from '../../partition/protocol/map.js';
 import type { Words } from '../../partition/routing/call.js';
-import { CROSS_SLOT } from '../../partition/routing/refusals.js';
+import { BEYOND_SLOT } from '../../partition/routing/refusals.js';
 import type { ExclusiveRelay } from '../../partition/routing/relays.js';
 import { hasKeys, joinPlaces, type Request, routeOf } from '../../partition/routing/route-table.js';
 import type { Diversion, Plan } from '../../partition/routing/routing.js';
-import { answerOf, begins, mayWrite } from '../../partition/routing/single-forwarder.js';
+import { answerOf, begins, mayWrite, parcelOf } from '../../partition/routing/single-forwarder.js';
 import type { ClusterParts } from '../../topology/parts.js';
+import { mayHaveLostRights } from './conditions.js';
 import { detachQueue, execAbort, nullReply } from './state.js';
 
-type Parts = RequestParts & ClusterParts;
+type Parts = RequestParts & ClientParts & ClusterParts;
+
+/** A queue up to this size is encoded in one step. */
+const SHORT_BYTES = 64 * 1024;
 
 interface Queued {
   readonly command: Command;
@@ -47,10 +52,10 @@ export function divertWatch(server: Parts, client: Client, command: Command, req
   const database = acceptor.records.database(connection);
   const diverted = routing.carryOut(connection, () => {
     const place = routing.table.locate(command, request, database);
-    if (routing.table.isCross(place)) return CROSS_SLOT;
+    if (routing.table.isCross(place)) return routing.crossSlot.refuse(client);
     if (routing.isDivided && !routing.isRedirected(connection)) {
       client.watcher ??= new Watcher();
-      if (!isAtHome(server, client.watcher, database, place)) return CROSS_SLOT;
+      if (!isAtHome(server, client.watcher, database, place)) return routing.crossSlot.refuse(client);
       HOMES.set(client.watcher, { database, slot: place & PLACE_SLOT });
     }
     return routing.planFor(connection, place, (group) => watchElsewhere(server, client, group, request.args));
@@ -108,17 +113,15 @@ export function staysHere({ routing, acceptor }: Parts, { connection, watcher }:
 
 /**
  * Undefined if the transaction runs in this group. Otherwise EXEC's reply: that of the group which has the keys, a
- * redirect or an error.
+ * redirect or an error. BEYOND_SLOT says that it is to be split.
  */
 export function divertExec(server: Parts, client: Client, queue: CommandQueue): Diversion {
   if (queue.hasFailed || staysHere(server, client, queue)) return undefined;
   return server.routing.carryOut(client.connection, () => planExec(server, client, queue));
 }
 
-function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
-  const { routing, acceptor } = server;
-  const { connection, watcher } = client;
-  const database = acceptor.records.database(connection);
+function locateAll(server: Parts, queue: CommandQueue, database: number): { place: number; keyless: Set<Command> } {
+  const { routing } = server;
   let place = 0;
   const keyless = new Set<Command>();
   for (const frame of queue.frames()) {
@@ -128,20 +131,35 @@ function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
     place = joinPlaces(place, routing.table.locate(command, inner ?? { args: [], frame }, database));
     if (!hasKeys(command)) keyless.add(command);
   }
+  return { place, keyless };
+}
+
+function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
+  const { routing, acceptor } = server;
+  const { connection, watcher } = client;
+  const database = acceptor.records.database(connection);
+  const { place, keyless } = locateAll(server, queue, database);
   const isRedirected = routing.isRedirected(connection);
   const remote = watcher && REMOTE.get(watcher);
   const hasHome = place !== 0 || (watcher !== undefined && HOMES.has(watcher));
   const odd = [...keyless].find((command) => !isAllowed(command, hasHome, isRedirected));
+  const isWide = odd !== undefined || (place & PLACE_CROSS) !== 0;
+  if (isWide && watcher === undefined && routing.crossSlot.splits(client)) return BEYOND_SLOT;
   if (odd !== undefined) return execAbort(`'${odd.name}' is not allowed in this transaction in a partitioned cluster`);
-  if (routing.table.isCross(place) || (place !== 0 && !isAtHome(server, watcher, database, place))) return CROSS_SLOT;
+  if (routing.table.isCross(place) || (place !== 0 && !isAtHome(server, watcher, database, place)))
+    return routing.crossSlot.refuse(client);
   if (watcher !== undefined && isSpoiled(server, watcher, place))
     return async () => new Raw(Buffer.from(nullReply(server, client)));
   if (remote !== undefined) return () => execElsewhere(server, client, queue, remote);
-  return routing.planFor(connection, place, (group) =>
-    watcher === undefined && routing.singles.mayPipeline(connection)
+  return routing.planFor(connection, place, (group) => {
+    // A shared relay takes only what is short, and needs no check of the user's rules.
+    const isPlain = !queue.has(COMMAND_LOCAL) && queue.bytes <= SHORT_BYTES && (place & PLACE_REACHING) === 0;
+    if (watcher === undefined && isPlain && !mayHaveLostRights(server, connection, queue))
+      return execShared(server, client, queue, group);
+    return watcher === undefined && routing.singles.mayPipeline(connection)
       ? execPipelined(server, client, queue, group)
-      : execElsewhere(server, client, queue, routing.singles.relays.exclusive(group, connection, connection.user)),
-  );
+      : execElsewhere(server, client, queue, routing.singles.relays.exclusive(group, connection, connection.user));
+  });
 }
 
 /**
@@ -179,6 +197,14 @@ function readQueued({ acceptor }: Parts, queue: CommandQueue, frame: number): Qu
   return inner ? { command: inner, args: args.slice(1) } : { command, args };
 }
 
+async function execShared(server: Parts, client: Client, queue: CommandQueue, group: GroupId): Promise<Answer> {
+  const how = { writes: false };
+  const requests = [...requestsOf(server, client, queue, how)];
+  queue.free();
+  detachQueue(server, client.connection);
+  return answerOf(await server.routing.singles.send(client.connection, parcelOf(group, requests, how.writes)));
+}
+
 function execPipelined(server: Parts, client: Client, queue: CommandQueue, group: GroupId): Promise<Answer> {
   const { singles } = server.routing;
   const { connection } = client;
@@ -200,6 +226,7 @@ async function execElsewhere(
 ): Promise<Answer> {
   const { singles } = server.routing;
   const how = { writes: false, count: queue.length + 2 };
+  await singles.afterEarlier(client.connection);
   const reply = await singles.ask(relay, client.connection, requestsOf(server, client, queue, how), how);
   // EXEC has ended the watches at the other node too.
   relay.isPinned = false;

@@ -4,10 +4,12 @@ import { refusalInSteps } from '../../../acceptor/acl/check.js';
 import type { Client } from '../../../acceptor/clients/client.js';
 import type { CommandQueue } from '../../../acceptor/connection/command-queue.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { lazyArray } from '../../../base/lazy-array.js';
 import { latin1 } from '../../../config/commands/ascii.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import type { Spelled } from '../../../config/commands/spelling.js';
 import { type Command, subcommandByName } from '../../../config/commands/table.js';
+import { textOfBytes } from '../../../config/index.js';
 import { COMMAND_PAUSABLE, COMMAND_UNIT } from '../../../engine/layout/command.js';
 import { ACCESS_READ } from '../../../engine/layout/rights.js';
 import { Failure } from '../../../rings/messages/value.js';
@@ -33,6 +35,20 @@ export function* decodeQueued(server: TransactionParts, queue: CommandQueue, fra
   if (command.subcommands.size === 0 || args.length === 0) return { command, args, words, spelling };
   const subcommand = subcommandByName(command, words[0] as string) as Command;
   return { command: subcommand, args: args.slice(1), words: words.slice(1), spelling, subcommandWord: args[0] };
+}
+
+const ARGS_PER_STEP = 128;
+
+/** The commands, with arguments that outlive the queue. */
+export function* copyQueue(server: TransactionParts, queue: CommandQueue): Steps<QueuedCommand[]> {
+  const commands: QueuedCommand[] = [];
+  for (const frame of queue.frames()) {
+    const { command, args: views } = yield* decodeQueued(server, queue, frame);
+    const args: Uint8Array[] = [];
+    for (const arg of views) if (args.push(arg) % ARGS_PER_STEP === 0) yield;
+    commands.push({ command, args, words: lazyArray((i) => textOfBytes(args[i] as Uint8Array), 0, args.length) });
+  }
+  return commands;
 }
 
 const LOST_RIGHTS = {

@@ -5,6 +5,7 @@ import { isPausable } from '../../../config/commands/pausable.js';
 import { type Command, commandByName, subcommandByName } from '../../../config/commands/table.js';
 import type { Argument } from '../session/contract.js';
 import { ORDERED } from './ordered/rewrites.js';
+import { coversDatabase } from './reach.js';
 
 export interface Callable {
   readonly command: Command;
@@ -21,6 +22,7 @@ export interface Callable {
   readonly needsMemory: boolean;
   /** With a log, its reply may be put in order (ordered/rewrites.ts). */
   readonly isOrdered: boolean;
+  readonly coversDatabase: boolean;
 }
 
 /** Longer than any command's name. */
@@ -70,6 +72,7 @@ function callableOf(command: Command): Callable {
     hasEffects: isPausable(command),
     needsMemory: flags.has('denyoom'),
     isOrdered: ORDERED.has(command.name),
+    coversDatabase: coversDatabase(command),
   };
   byCommand.set(command, callable);
   return callable;

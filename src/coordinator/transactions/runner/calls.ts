@@ -16,9 +16,10 @@ import { commandError, errorTable, fail } from './convert/errors.js';
 import { fromResp, isError, replyOf } from './convert/from-resp.js';
 import { doubleToText } from './convert/text.js';
 import { Effects } from './effects.js';
-import { ALLOW_CROSS_SLOT, ALLOW_OOM, NO_WRITES, UNDECLARED } from './flags.js';
+import { ALLOW_CROSS_SLOT, ALLOW_OOM, CONFINED, EXPECTS_ALL, NO_WRITES, UNDECLARED } from './flags.js';
 import { ReplicatedCalls } from './level-4/replicated-calls.js';
 import { ORDERED, type Rewrite, SCANS } from './ordered/rewrites.js';
+import { Confinement, seesOnlyPart } from './reach.js';
 import type { CheckAccess, Denial, ScriptHost, ScriptRun } from './run.js';
 
 /** A command's name and arguments. The numbers are 32-bit integers. */
@@ -51,6 +52,7 @@ export class Calls {
   readonly #mayWrite: boolean;
   /** With `hasSlotRules`: the slot of the calls so far. */
   #slot = NO_SLOT;
+  readonly #confinement: Confinement | undefined;
   hasWritten = false;
 
   constructor(run: ScriptRun, session: Session, host: ScriptHost, checkAccess: CheckAccess) {
@@ -62,7 +64,8 @@ export class Calls {
     this.#replicated = storeLimit === undefined ? undefined : new ReplicatedCalls(session, storeLimit);
     if (hasLog) this.#rewrites = session.recording === undefined || host.isProbe === true ? SCANS : ORDERED;
     const isChecked = storeLimit !== undefined || run.user !== undefined || run.isMonitored || leaderless !== undefined;
-    this.#uncheckedLevel = isChecked || hasSlotRules ? -1 : level;
+    this.#confinement = (run.flags & CONFINED) === 0 ? undefined : new Confinement(run);
+    this.#uncheckedLevel = isChecked || hasSlotRules || this.#confinement !== undefined ? -1 : level;
     this.#mayWrite = (run.flags & NO_WRITES) === 0 && writeRefusal === undefined && !isFull;
   }
 
@@ -93,7 +96,7 @@ export class Calls {
   /** Whether `#callChecked` would only pass the command to the session. */
   #needsNoCheck(callable: Callable, words: number): boolean {
     const isAdmitted = callable.level <= this.#uncheckedLevel && callable.isInEngine && !callable.isForbidden;
-    if (callable.isOrdered && this.#rewrites !== undefined) return false;
+    if (callable.coversDatabase || (callable.isOrdered && this.#rewrites !== undefined)) return false;
     return isAdmitted && (this.#mayWrite || !callable.hasEffects) && matchesArity(callable, words);
   }
 
@@ -107,10 +110,17 @@ export class Calls {
     if (callable === undefined) return this.#refuse(0, 'ERR Unknown Redis command called from script', raises);
     const refusal = this.#refusal(callable, words) ?? this.#slotRefusal(callable, words);
     if (refusal !== undefined) return this.#refuse(callable.command.id, refusal, raises);
+    if (callable.isInEngine) this.#checkReach(callable, words);
     if (callable.isWrite && !this.hasWritten) this.#beginWriting();
     const reply = callable.isInEngine ? this.#callEngine(callable, words) : this.#callAcceptor(callable, words);
     if (this.run.isMonitored) this.#show(callable, words);
     return resultOf(reply, raises);
+  }
+
+  #checkReach({ command, first, coversDatabase }: Callable, words: Words): void {
+    this.#confinement?.check(this.session, command, words.slice(first).map(String));
+    if (coversDatabase && (this.run.flags & EXPECTS_ALL) !== 0 && seesOnlyPart(this.session, command))
+      this.effects.notePartial();
   }
 
   /** `redis.acl_check_cmd` */

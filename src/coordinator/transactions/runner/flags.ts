@@ -8,6 +8,10 @@ export const ALLOW_CROSS_SLOT = 16;
 export const UNDECLARED = 32;
 /** For SCRIPT LOAD: the run ends after compiling. */
 export const COMPILE_ONLY = 64;
+/** In a partitioned cluster: the run is aborted at a call that reaches beyond one slot (reach.ts). */
+export const CONFINED = 128;
+/** Its client takes the node for the whole cluster, so a call that covers only this group is reported. */
+export const EXPECTS_ALL = 256;
 
 /** In the order in which FUNCTION LIST shows them. */
 export const FLAGS_BY_NAME: ReadonlyMap<string, number> = new Map([

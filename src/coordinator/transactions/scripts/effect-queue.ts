@@ -10,9 +10,15 @@ import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import type { StatsParts } from '../../../acceptor/stats/parts.js';
 import { Fifo } from '../../../base/fifo.js';
 import { commandById } from '../../../config/commands/table.js';
+import type { ClusterParts } from '../../topology/parts.js';
 import type { Effect, ScriptRun } from '../runner/run.js';
 
-export type EffectParts = Environment & SchedulingParts & ClientParts & PubSubParts & StatsParts;
+export type EffectParts = Environment &
+  SchedulingParts &
+  ClientParts &
+  PubSubParts &
+  StatsParts &
+  Pick<ClusterParts, 'routing'>;
 
 interface Pending {
   readonly client: Client;
@@ -84,6 +90,9 @@ export class EffectQueue {
         break;
       case 'denial':
         access.noteDenial(client.connection, run.user?.name ?? '', effect.denial, 'lua');
+        break;
+      case 'partial':
+        this.#server.routing.crossSlot.notePartialScript(run.functionName ?? run.code.sha);
         break;
       case 'count':
         this.#count(effect);

@@ -14,27 +14,37 @@
 
 import type { Environment } from '../../../acceptor/environment.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
+import { type Command, commandById } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
+import { CONFINED, EXPECTS_ALL } from '../runner/flags.js';
+import type { ScriptResult } from '../runner/run.js';
 import type { Execution } from '../scheduler/execution.js';
 import type { Units } from '../scheduler/units.js';
 import type { Inline } from './inline.js';
-import { outcomeOf } from './limits.js';
+import { outcomeOf, THREAD_DIED } from './limits.js';
 import { LongScripts } from './long-scripts.js';
 import { Needs } from './needs.js';
 import { ScriptBurst } from './script-burst.js';
 import { type ExecutorParts, ScriptUnit } from './script-unit.js';
-import type { ScriptOutcome, ScriptRequest, ScriptTask } from './task.js';
+import type { ScriptOutcome, ScriptRequest, ScriptTask, SplitTask } from './task.js';
 import { ThreadedRun } from './threaded-run.js';
-import type { ThreadDryRun } from './threads/messages.js';
+import type { Question, ThreadDryRun } from './threads/messages.js';
 import { ThreadPool } from './threads/pool.js';
 import type { UpcomingKeys } from './upcoming-keys.js';
 
 export type BurstOutcome = Pick<ScriptBurst, 'answered' | 'ms' | 'hasAborted'>;
 
+/** One script per shard can run at a time, and these many more for scripts without keys. */
+const EXTRA_THREADS = 2;
+const THREADS_MAX = 16;
+const SPLIT_THREADS = 4;
+
 export class ScriptExecutor implements ExecutorParts {
   readonly server: Environment & RequestParts;
   readonly units: Units;
   readonly threads: ThreadPool;
+  /** Split scripts mostly wait for other nodes, and must not keep the others from their threads. */
+  readonly #splitThreads: ThreadPool;
   readonly long: LongScripts;
   readonly needs = new Needs();
   /** Undefined until `load` has resolved. */
@@ -45,10 +55,15 @@ export class ScriptExecutor implements ExecutorParts {
     this.server = server;
     this.units = units;
     this.long = new LongScripts(server);
-    this.threads = new ThreadPool(ports.length, server.log, () => ({
+    this.threads = new ThreadPool(Math.min(ports.length + EXTRA_THREADS, THREADS_MAX), server.log, () => ({
       module,
       acceptor: acceptor.engine.memory,
       memories: ports.map(({ engine }) => engine.memory),
+    }));
+    this.#splitThreads = new ThreadPool(SPLIT_THREADS, server.log, () => ({
+      module,
+      acceptor: acceptor.engine.memory,
+      memories: [],
     }));
   }
 
@@ -62,6 +77,7 @@ export class ScriptExecutor implements ExecutorParts {
   async close(): Promise<void> {
     await this.long.close();
     this.threads.retire();
+    this.#splitThreads.retire();
   }
 
   /** Runs a script as a unit of its own. `request.done` is called once, perhaps before this returns. */
@@ -109,6 +125,35 @@ export class ScriptExecutor implements ExecutorParts {
       const threaded = new ThreadedRun(this, script, execution);
       const outcome = script.error ?? (await threaded.run(this.threads.take(), true));
       return { run: threaded.dryRun, error: outcome instanceof Failure ? outcome : script.error };
+    } finally {
+      this.long.end(script);
+    }
+  }
+
+  /** After a Failure, the calls so far are not rolled back, whatever it says. */
+  async runSplit(task: SplitTask): Promise<ScriptResult | Failure> {
+    const { config, log } = this.server;
+    let thread = this.#splitThreads.takeIdle();
+    for (; thread === undefined; thread = this.#splitThreads.takeIdle()) await this.#splitThreads.whenIdle();
+    const script = this.long.begin(task);
+    script.thread = thread;
+    // The group that runs a call may refuse it, and shows it to MONITOR.
+    const conditions = { ...task.run.conditions, hasLog: false, isFull: false, writeRefusal: undefined };
+    const run = { ...task.run, flags: task.run.flags & ~(CONFINED | EXPECTS_ALL), conditions, isMonitored: false };
+    const answer = async (question: Question): Promise<unknown> => {
+      if (question.type === 'command')
+        return task.ask(commandById(question.command) as Command, question.args, question.protocol);
+      const reply = question.type === 'call' ? await task.call(question) : undefined;
+      return reply instanceof Failure ? script.kill(reply) : reply;
+    };
+    try {
+      const { scriptMaxMemory: maxMemory, scriptMaxSteps } = config.current;
+      const job = { isSplit: true, run, maxMemory, maxSteps: scriptMaxSteps || Number.POSITIVE_INFINITY } as const;
+      const { result } = await thread.run(job, answer);
+      return typeof result === 'string' ? (script.error ?? (outcomeOf(result) as Failure)) : result;
+    } catch (error) {
+      log.bug('a script thread has failed', error);
+      return THREAD_DIED;
     } finally {
       this.long.end(script);
     }

@@ -1,6 +1,7 @@
 /** The limits that end a script by rollback, and their errors. */
 
 import { Failure } from '../../../rings/messages/value.js';
+import { BEYOND_SLOT, IN_OTHER_BIN } from '../../partition/routing/refusals.js';
 import { Abort, type AbortReason } from '../session/abort.js';
 import { type ScriptOutcome, type ScriptTask, WANTS_WRITE } from './task.js';
 
@@ -12,7 +13,8 @@ export function checkLimits(limits: NonNullable<ScriptTask['limits']>, steps: nu
   if (steps > limits.steps) throw new Abort('steps');
 }
 
-const rolledBack = (why: string): Failure => new Failure(`ERR Script ${why}. Its writes were rolled back`);
+export const ROLLED_BACK = '. Its writes were rolled back';
+const rolledBack = (why: string): Failure => new Failure(`ERR Script ${why}${ROLLED_BACK}`);
 
 export const SHUT_DOWN = rolledBack('was stopped because the server is shutting down');
 export const SCRIPT_OOM = new Failure('OOM Script needs more memory than is left. Its writes were rolled back');
@@ -20,6 +22,7 @@ export const THREAD_DIED = rolledBack('was stopped because its thread failed');
 
 const OUTCOMES: Partial<Record<AbortReason, ScriptOutcome>> = {
   write: WANTS_WRITE,
+  slots: BEYOND_SLOT,
   steps: rolledBack('exceeded script-max-steps'),
   stored: rolledBack('exceeded script-max-stored'),
   memory: rolledBack('exceeded script-max-memory'),
@@ -30,7 +33,7 @@ const OUTCOMES: Partial<Record<AbortReason, ScriptOutcome>> = {
 
 /** The outcome of an abort after which the script does not run again. */
 export function outcomeOf(reason: AbortReason): ScriptOutcome {
-  const outcome = OUTCOMES[reason];
+  const outcome = reason.startsWith('bin ') ? new Failure(reason.replace('bin ', IN_OTHER_BIN)) : OUTCOMES[reason];
   if (outcome === undefined) throw new Error(`a script that cannot run again was aborted: ${reason}`);
   return outcome;
 }

@@ -176,8 +176,9 @@ function isDue({ isOverdue, timer }: LongScript): boolean {
   return isOverdue || timer === undefined;
 }
 
+/** A split script cannot be rolled back, and delays nobody. So it has as long as other requests. */
 function stop(script: LongScript): void {
-  if (script.task.logged === undefined) script.kill(SHUT_DOWN);
+  if (script.task.logged === undefined && !('call' in script.task)) script.kill(SHUT_DOWN);
 }
 
 function refusalToKill(script: LongScript, kind: Kind): Failure | undefined {

@@ -12,7 +12,7 @@ import { NO_DATABASE } from '../../../config/options/leaderless.js';
 import { PAGE } from '../../../engine/layout/memory.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { ClusterParts } from '../../topology/parts.js';
-import { ALLOW_OOM, NO_CLUSTER, NO_WRITES, UNDECLARED } from '../runner/flags.js';
+import { ALLOW_OOM, CONFINED, EXPECTS_ALL, NO_CLUSTER, NO_WRITES, UNDECLARED } from '../runner/flags.js';
 import type { Code, Conditions, ScriptResult, ScriptRun } from '../runner/run.js';
 import { type CachedScript, ScriptCache } from './cache.js';
 import { type EffectParts, EffectQueue } from './effect-queue.js';
@@ -39,6 +39,8 @@ export interface ScriptsOptions {
     counts?: Counts,
   ) => string;
   readonly findFunction: (name: string) => Program | undefined;
+  /** See runner/declared-keys.ts. False until Lua is loaded. */
+  readonly keepsToDeclaredKeys: (code: Code) => boolean;
 }
 
 type Parts = EffectParts & RequestParts & Pick<ClusterParts, 'replication' | 'cluster' | 'groups'>;
@@ -55,17 +57,19 @@ export class Scripts {
   readonly cache: ScriptCache = new ScriptCache();
   readonly ask: ScriptsOptions['ask'];
   readonly findFunction: ScriptsOptions['findFunction'];
+  readonly keepsToDeclaredKeys: ScriptsOptions['keepsToDeclaredKeys'];
   /** DEBUG SET-DISABLE-DENY-SCRIPTS */
   allowsDebug = false;
   readonly #server: Parts;
   readonly effects: EffectQueue;
   #canCompile: boolean | undefined;
 
-  constructor(server: Parts, { ask, findFunction }: ScriptsOptions) {
+  constructor(server: Parts, { ask, findFunction, keepsToDeclaredKeys }: ScriptsOptions) {
     this.#server = server;
     this.effects = new EffectQueue(server);
     this.ask = ask;
     this.findFunction = findFunction;
+    this.keepsToDeclaredKeys = keepsToDeclaredKeys;
   }
 
   /** For EVAL, EVALSHA, FCALL and their _RO forms. `words` are the arguments, with one byte per character. */
@@ -100,8 +104,8 @@ export class Scripts {
 
   /** Returns the run, or the error if the program's flags forbid it now. */
   describe(
-    { connection }: Client,
-    { code, flags, functionName }: Program,
+    client: Client,
+    program: Program,
     isReadOnly: boolean,
     keys: readonly string[],
     args: readonly string[],
@@ -109,6 +113,8 @@ export class Scripts {
     this.#canCompile ??= canCompile();
     if (!this.#canCompile) return NO_CODE_GENERATION;
     const { acceptor, monitors } = this.#server;
+    const { connection } = client;
+    const { code, flags, functionName } = program;
     const database = acceptor.records.database(connection);
     const conditions = this.#conditions(database);
     const refusal = (flags & UNDECLARED) === 0 ? this.#refusal(flags, isReadOnly, conditions) : undefined;
@@ -116,7 +122,7 @@ export class Scripts {
     return {
       code,
       functionName,
-      flags: isReadOnly ? flags | NO_WRITES : flags,
+      flags: flags | (isReadOnly ? NO_WRITES : 0) | this.#reachFlag(client, program),
       keys,
       args,
       database,
@@ -126,6 +132,12 @@ export class Scripts {
       seed: drawSeed(),
       isMonitored: monitors.isActive,
     };
+  }
+
+  #reachFlag(client: Client, { code, functionName }: Program): number {
+    const mode = this.#server.routing.crossSlot.modeOf(client);
+    if (mode !== 'split') return mode === undefined ? 0 : EXPECTS_ALL;
+    return functionName === undefined && this.keepsToDeclaredKeys(code) ? 0 : CONFINED;
   }
 
   /** Performs a committed run's effects and counts its error. Only the node that has the client does this. */
@@ -204,12 +216,16 @@ function canCompile(): boolean {
 
 /**
  * Looks a function up again, because its library may have been replaced or deleted while the call waited for the log.
- * `flags` are those that the call was admitted with: one that was read-only stays so.
+ * `flags` are those that the call was admitted with: one that was read-only or confined stays so.
  */
 export function currentFunction(scripts: Scripts, name: string, flags: number): Program | Failure {
   const found = scripts.findFunction(name);
   if (found === undefined) return NO_FUNCTION;
-  return { code: found.code, functionName: found.functionName ?? name, flags: found.flags | (flags & NO_WRITES) };
+  return {
+    code: found.code,
+    functionName: found.functionName ?? name,
+    flags: found.flags | (flags & (NO_WRITES | CONFINED | EXPECTS_ALL)),
+  };
 }
 
 /** Returns `run` itself unless it calls a function that has changed. */

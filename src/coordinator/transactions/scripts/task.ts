@@ -6,6 +6,7 @@ import type { History, Stop } from '../runner/debug/messages.js';
 import type { ScriptHost, ScriptResult, ScriptRun } from '../runner/run.js';
 import type { Logged } from '../scheduler/unit.js';
 import type { RecordingLimits } from '../session/recording.js';
+import type { SplitCall } from './threads/messages.js';
 import type { TransactionPart } from './transaction-parts.js';
 
 /** The outcome of a probe (see `isProbe`) that was stopped before its first write. */
@@ -38,6 +39,12 @@ export interface ScriptTask {
    * again in each rerun.
    */
   readonly ask: ScriptHost['ask'];
+}
+
+/** A script that runs call by call, on no shard (eval/split.ts). */
+export interface SplitTask extends ScriptTask {
+  /** Resolves to the reply, or to the error that ends the script. */
+  call(call: SplitCall): Promise<Uint8Array | Failure>;
 }
 
 /** A script that is a unit of its own. */

@@ -16,6 +16,9 @@ export type AbortReason =
   | 'long'
   /** The script was tried as a read, and is about to write. */
   | 'write'
+  /** A confined script reaches beyond one slot, or begins in a bin that its group does not own. */
+  | 'slots'
+  | `bin ${number}`
   /** SCRIPT KILL or a shutdown has ended the script. */
   | 'killed'
   /** The script has reached `script-max-steps`, `script-max-memory`, `script-max-stored`, or the end of the stack. */

@@ -9,12 +9,10 @@ import type { RequestParts } from '../../../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../../acceptor/scheduling/slices.js';
 import { BINS } from '../../../../engine/layout/bins.js';
-import { INVALIDATED_MAX } from '../../../../engine/layout/tags.js';
 import { Failure, OK } from '../../../../rings/messages/value.js';
 import { decodeCursor, FIRST_CURSOR } from '../../../partition/everywhere/cursor.js';
 import {
   countKeys,
-  cover,
   flushKeys,
   isIn,
   listKeys,
@@ -28,6 +26,7 @@ import { limitOptions } from '../../../request/arguments.js';
 import { arrayOf, LongArray } from '../../../request/long-reply.js';
 import { countOfScan } from '../../../request/whole-scan.js';
 import type { ClusterParts } from '../../../topology/parts.js';
+import { isInvalidation } from '../../pipelined.js';
 import { speaksToAll, waiting } from './helpers.js';
 
 type Parts = Environment & ClusterParts & RequestParts & SchedulingParts;
@@ -90,11 +89,6 @@ async function flush({ server, command, args }: Context, scope: Scope): Promise<
   return OK;
 }
 
-async function invalidate({ server, command, args }: Context, scope: Scope): Promise<Answer> {
-  await cover(server.everywhere, scope, [command.name, ...args.slice(0, INVALIDATED_MAX + 1)]);
-  return OK;
-}
-
 const COMMANDS: Readonly<Record<string, Run>> = {
   dbsize: ({ server }, scope) => countKeys(server.everywhere, scope),
   randomkey: ({ server }, scope) => randomKey(server.everywhere, scope, Math.random()),
@@ -102,13 +96,11 @@ const COMMANDS: Readonly<Record<string, Run>> = {
   scan,
   flushdb: flush,
   flushall: flush,
-  'cache.invalidate': invalidate,
-  'cache.stale': invalidate,
 };
 
 /** The commands that GROUP PART runs. */
 export function concernsAllKeys(name: string): boolean {
-  return Object.hasOwn(COMMANDS, name);
+  return Object.hasOwn(COMMANDS, name) || isInvalidation({ name });
 }
 
 /** Undefined unless the command concerns other groups than this node's own. */
@@ -130,7 +122,8 @@ export function scopeOf(context: Context): Scope | undefined {
   return command.name === 'scan' && (cursorOf(context) ?? 0n) >= FIRST_CURSOR ? { database, bins } : undefined;
 }
 
+/** For all commands but invalidations (invalidate.ts). */
 export function runOnGroups(context: Context, scope: Scope): Promise<Answer> {
-  if (context.command.group !== 'cache') limitOptions(context.args);
+  limitOptions(context.args);
   return waiting(context, (COMMANDS[context.command.name] as Run)(context, scope));
 }

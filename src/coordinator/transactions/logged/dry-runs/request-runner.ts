@@ -102,7 +102,8 @@ export class RequestRunner {
 /** A transaction runs again without its aborted script. Returns the request's outcome if it has nothing left to run. */
 function replace({ parts, isTransaction }: Runnable, { ends }: PartsRun, failure: Failure): Failure | undefined {
   const part = parts[ends.length];
-  if (!isTransaction) return failure;
+  // If a confined script has reached too far, the whole transaction is split.
+  if (!isTransaction || failure.text.startsWith('CROSSSLOT ')) return failure;
   if (part === undefined || !('run' in part))
     return new Failure(`EXECABORT Transaction discarded because of: ${failure.text}`);
   parts[ends.length] = failure;

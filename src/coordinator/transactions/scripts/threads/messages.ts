@@ -41,8 +41,24 @@ export interface Job extends Pick<ScriptTask, 'run' | 'limits' | 'isProbe' | 'dr
   readonly continues: boolean;
 }
 
+/** A script whose calls the acceptor runs one by one. Its thread has no shard. */
+export interface SplitJob extends Pick<Job, 'run' | 'maxMemory'> {
+  readonly isSplit: true;
+  readonly maxSteps: number;
+}
+
+/** An engine command of a split script. The answer is its reply, or undefined to end the script. */
+export interface SplitCall {
+  readonly type: 'call';
+  readonly command: number;
+  readonly args: readonly string[];
+  readonly database: number;
+  readonly protocol: number;
+}
+
 /** The thread sleeps until it has the answer: the debugger's command, whether it has the shard now, or a reply. */
 export type Question =
+  | SplitCall
   | ({ readonly type: 'stop' } & Stop)
   | { readonly type: 'shard'; readonly shard: number }
   | { readonly type: 'command'; readonly command: number; readonly args: readonly string[]; readonly protocol: number };

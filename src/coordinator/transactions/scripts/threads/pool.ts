@@ -6,9 +6,6 @@ import type { ThreadSetup } from './messages.js';
 import { ScriptThread } from './thread.js';
 
 const IDLE_MS = 30_000;
-/** One script per shard can run at a time, and these many more for scripts without keys. */
-const EXTRA_THREADS = 2;
-const THREADS_MAX = 16;
 
 export class ThreadPool {
   readonly #max: number;
@@ -24,9 +21,9 @@ export class ThreadPool {
   #hasFailed = false;
   #starting: ScriptThread | undefined;
 
-  constructor(shards: number, log: Logger, setup: () => ThreadSetup) {
+  constructor(max: number, log: Logger, setup: () => ThreadSetup) {
     this.#log = log;
-    this.#max = Math.min(shards + EXTRA_THREADS, THREADS_MAX);
+    this.#max = max;
     this.#setup = setup;
   }
 

@@ -7,6 +7,7 @@ import {
   type FromThread,
   type Job,
   type Question,
+  type SplitJob,
   type ThreadData,
   type ThreadSetup,
 } from './messages.js';
@@ -72,7 +73,7 @@ export class ScriptThread {
   }
 
   /** Rejects if the thread dies. */
-  run(job: Job, answer: Running['answer']): Promise<Done> {
+  run(job: Job | SplitJob, answer: Running['answer']): Promise<Done> {
     this.#control.isKilled.set(0);
     this.#control.hasWritten.set(0);
     return new Promise((resolve, reject) => {

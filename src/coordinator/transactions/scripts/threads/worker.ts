@@ -17,13 +17,21 @@ import type { Stop } from '../../runner/debug/messages.js';
 import type { ScriptHost } from '../../runner/run.js';
 import { packNotes } from '../../scheduler/note-batches.js';
 import { Abort } from '../../session/abort.js';
-import type { SessionHost } from '../../session/contract.js';
+import type { Argument, Reply, SessionHost } from '../../session/contract.js';
 import { Recording } from '../../session/recording.js';
 import { Session } from '../../session/session.js';
 import { attempt, attemptInJournal } from '../attempt.js';
 import { checkLimits, JOB_STEPS } from '../limits.js';
 import { runParts } from '../transaction-parts.js';
-import { Control, type Done, type FromThread, type Job, type Question, type ThreadData } from './messages.js';
+import {
+  Control,
+  type Done,
+  type FromThread,
+  type Job,
+  type Question,
+  type SplitJob,
+  type ThreadData,
+} from './messages.js';
 import { runRehearsed } from './rehearsal.js';
 
 /** Measurements are this part of the limit apart. A script may exceed the limit by as much. */
@@ -82,7 +90,6 @@ const control = new Control(words);
 class Host implements SessionHost, ScriptHost, Supervisor {
   readonly interval = 20_000;
   readonly #session: Session = new Session(engines, this);
-  readonly #heap = new HeapLimit();
   #job!: Job;
   /** What the long commands of a dry run's current script count for. */
   #jobSteps = 0;
@@ -112,7 +119,7 @@ class Host implements SessionHost, ScriptHost, Supervisor {
     const run = runParts(parts, session, {
       runScript: (script) => {
         this.#jobSteps = 0;
-        this.#heap.begin(this.#job.maxMemory);
+        heap.begin(this.#job.maxMemory);
         return attemptInJournal({ run: script }, session, this);
       },
       step: () => checkKilled(),
@@ -127,20 +134,20 @@ class Host implements SessionHost, ScriptHost, Supervisor {
 
   readonly #attempt = (session: Session): Done['result'] => {
     const job = this.#job;
-    this.#heap.begin(job.maxMemory);
+    heap.begin(job.maxMemory);
     session.sequence = job.sequence;
     session.begin(settingsOf(job));
     return attempt(job, session, this, job.history && debugRunner(job.history, pause));
   };
 
   get maxBytes(): number {
-    return this.#job.limits?.bytes ?? this.#heap.nextCheck;
+    return this.#job.limits?.bytes ?? heap.nextCheck;
   }
 
   check(steps: number, bytes: number): void {
     const { limits } = this.#job;
     checkKilled();
-    if (limits === undefined) this.#heap.check(bytes);
+    if (limits === undefined) heap.check(bytes);
     else checkLimits(limits, steps, bytes);
     this.#checkSteps(steps);
   }
@@ -180,6 +187,38 @@ class Host implements SessionHost, ScriptHost, Supervisor {
   }
 }
 
+class SplitSession extends Session {
+  override call({ id }: Command, words: readonly Argument[], first: number): Reply {
+    const { database, protocol } = this;
+    checkKilled();
+    const reply = askAcceptor({ type: 'call', command: id, args: words.slice(first).map(String), database, protocol });
+    if (!ArrayBuffer.isView(reply)) throw new Abort('killed');
+    return { bytes: Buffer.from(reply.buffer), start: 0, end: reply.byteLength };
+  }
+
+  /** The connection that runs a search checks its index against the user's rules. */
+  override prefixesOf(): readonly string[] {
+    return [];
+  }
+}
+
+function runSplit({ run, maxMemory, maxSteps }: SplitJob): Done {
+  heap.begin(maxMemory);
+  const result = attemptInJournal({ run }, splitSession, {
+    interval: host.interval,
+    get maxBytes(): number {
+      return heap.nextCheck;
+    },
+    check: (steps, bytes) => {
+      checkKilled();
+      heap.check(bytes);
+      if (steps > maxSteps) throw new Abort('steps');
+    },
+    ask: (...question) => host.ask(...question),
+  });
+  return { type: 'done', result, notes: new Uint8Array(0), flushed: undefined, sequence: 0, ms: 0 };
+}
+
 function checkKilled(): void {
   if (control.isKilled.get() !== 0) throw new Abort('killed');
 }
@@ -208,8 +247,10 @@ function askAcceptor(question: Question): unknown {
 }
 
 const host = new Host();
-port.on('message', (job: Job) => {
-  const done = host.run(job);
+const splitSession = new SplitSession([], host);
+const heap = new HeapLimit();
+port.on('message', (job: Job | SplitJob) => {
+  const done = 'isSplit' in job ? runSplit(job) : host.run(job);
   const reply = typeof done.result === 'string' ? '' : done.result.reply;
   const moved = typeof reply === 'string' ? [done.notes] : [done.notes, reply];
   if (done.dryRun !== undefined) moved.push(done.dryRun.segments);

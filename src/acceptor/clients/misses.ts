@@ -1,0 +1,75 @@
+/**
+ * `cluster-miss-when-down`: answers a plain read whose group cannot be reached as if its keys did not exist. Each place
+ * that can refuse a read asks here first.
+ */
+import { isWord } from '../../config/commands/find-keys.js';
+import type { Command } from '../../config/commands/table.js';
+import type { LiveConfig } from '../../config/index.js';
+import { STRICT_READS } from '../../config/options/forwarding.js';
+import { CONN_CLUSTERED, CONN_REDIRECTED } from '../../engine/layout/connection.js';
+import { SetOf, type Value } from '../../rings/messages/value.js';
+import type { Connection } from '../connection/connection.js';
+import type { ConnectionRecords } from '../connection/connection-records.js';
+import { encodeReply } from '../connection/resp.js';
+import type { Clients } from './clients.js';
+import { missReply } from './memcached-replies.js';
+
+/** Undefined if the arguments make it no plain read. */
+type Miss = (args: readonly Uint8Array[]) => Value | undefined;
+
+const each = (names: string, miss: Miss): [string, Miss][] => names.split(' ').map((name) => [name, miss]);
+const nulls: Miss = (args) => args.map(() => null);
+
+/**
+ * The lookups of a cache. The reads of tools that copy keys (TYPE, DUMP, the scans), of streams and of the cache
+ * library are left out, because their callers must know that they have seen nothing.
+ */
+export const MISSES: ReadonlyMap<string, Miss> = new Map([
+  ...each('get hget lindex zscore json.get mget|part', () => null),
+  ...each('zrank zrevrank', (args) => (isWord(args[2], 'withscore') ? undefined : null)),
+  ...each('exists strlen hexists hlen hstrlen llen scard sismember zcard zcount', () => 0),
+  ...each('ttl pttl', () => -2),
+  ...each('getrange', () => ''),
+  ...each('hkeys hvals lrange zrange zrevrange zrangebyscore zrevrangebyscore', () => []),
+  ...each('hgetall', () => new Map()),
+  ...each('smembers', () => new SetOf([])),
+  ...each('smismember', (args) => args.slice(1).map(() => 0)),
+  ...each('mget', nulls),
+  ...each('hmget zmscore json.mget', (args) => nulls(args.slice(1))),
+]);
+
+export class Misses {
+  readonly #config: LiveConfig;
+  readonly #clients: Clients;
+  readonly #records: ConnectionRecords;
+  /** The keys that have been reported missing. */
+  count = 0;
+
+  constructor(config: LiveConfig, clients: Clients, records: ConnectionRecords) {
+    this.#config = config;
+    this.#clients = clients;
+    this.#records = records;
+  }
+
+  /** Whether this error of the connection's reads becomes a miss. A client that tracks keys would keep the miss. */
+  replaces(connection: Connection, error: string): boolean {
+    if (!this.#config.current.clusterMissWhenDown || !error.startsWith('CLUSTERDOWN ')) return false;
+    if ((this.#records.flags(connection) & (CONN_CLUSTERED | CONN_REDIRECTED)) !== 0) return false;
+    const client = this.#clients.find(connection);
+    // A datagram has no client.
+    if (client === undefined) return !connection.closed;
+    const { isLink, isInternal, tracking, watcher, name } = client;
+    return !isLink && !isInternal && tracking === undefined && watcher === undefined && !name.startsWith(STRICT_READS);
+  }
+
+  /** The reply that takes the place of `error`, if any does. */
+  replyTo(connection: Connection, error: string, command: Command, args: readonly Uint8Array[]): Buffer | undefined {
+    if (!this.replaces(connection, error)) return undefined;
+    const value = MISSES.get(command.name)?.(args);
+    const reply =
+      value === undefined ? missReply(command, args) : encodeReply(value, this.#records.protocol(connection));
+    const last = command.keys[0]?.last ?? 0;
+    if (reply !== undefined) this.count += last < 0 ? args.length + 1 + last : 1;
+    return reply;
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * `cluster-cross-slot`: whose transactions and scripts are split, and the advice for those that are not.
+ *
+ * A script's keys are known only as it runs. So where it may be split, it first runs *confined* to one slot. A call that
+ * reaches further rolls it back, with an error that the client's node acts on (transactions/eval/split.ts).
+ */
+import type { Client } from '../../../acceptor/clients/client.js';
+import type { Environment } from '../../../acceptor/environment.js';
+import type { RequestParts } from '../../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import { WRITES_LEVEL } from '../../../config/commands/levels.js';
+import { CONN_CLUSTERED } from '../../../engine/layout/connection.js';
+import type { Failure } from '../../../rings/messages/value.js';
+import { CROSS_SLOT } from './refusals.js';
+import type { RouteTable } from './route-table.js';
+
+type Parts = Environment & RequestParts & SchedulingParts;
+
+const ADVICE =
+  "set 'cluster-cross-slot split' on all nodes, if transactions and scripts over several slots need not be atomic";
+
+export class CrossSlot {
+  readonly #server: Parts;
+  readonly #table: RouteTable;
+  /** For INFO: the CROSSSLOT errors of plain clients, their scripts that saw one group only, and what has been split. */
+  refusals = 0;
+  partialScripts = 0;
+  splitUnits = 0;
+
+  constructor(server: Parts, table: RouteTable) {
+    this.#server = server;
+    this.#table = table;
+  }
+
+  /**
+   * The option's value for a plain client, or for a link with the requests of one. Undefined where it does not matter,
+   * and at the feature levels at which every replica runs a script.
+   */
+  modeOf({ connection, debugMode }: Client): 'refuse' | 'split' | undefined {
+    const { config, acceptor, gate } = this.#server;
+    if (!this.#table.isDivided || gate.level < WRITES_LEVEL || debugMode !== undefined) return undefined;
+    return (acceptor.records.flags(connection) & CONN_CLUSTERED) === 0 ? config.current.clusterCrossSlot : undefined;
+  }
+
+  /** Only a client's own node splits. */
+  splits(client: Client): boolean {
+    return this.modeOf(client) === 'split' && !client.isLink;
+  }
+
+  /** Returns CROSSSLOT, and counts it. */
+  refuse(client: Client): Failure {
+    const mode = client.isLink ? undefined : this.modeOf(client);
+    if (mode === undefined || this.refusals++ !== 0) return CROSS_SLOT;
+    this.#server.log.warning('A plain client has got CROSSSLOT, which some libraries do not report', {
+      address: client.address,
+      action: mode === 'refuse' ? `give the keys one hash tag, or ${ADVICE}` : 'give the keys one hash tag',
+    });
+    return CROSS_SLOT;
+  }
+
+  notePartialScript(script: string): void {
+    if (this.partialScripts++ !== 0) return;
+    const text = "A plain client's script has scanned or flushed the keys of only one group";
+    this.#server.log.warning(text, { script, action: ADVICE });
+  }
+}

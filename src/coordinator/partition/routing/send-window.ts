@@ -1,0 +1,36 @@
+/**
+ * Flow control of a client's forwarded requests. Their replies are copies, which occupy memory until the client reads
+ * them. So it has a limit on requests in flight, which follows the size of its replies.
+ */
+import type { Connection } from '../../../acceptor/connection/connection.js';
+
+const FORWARD_LIMIT_MAX = 2048;
+/** Roughly the bytes of replies that a client's requests in flight should bring. */
+const IN_FLIGHT_REPLY_BYTES = 4 * 1024 ** 2;
+/** The clients with many bytes of requests in flight share this much. */
+const IN_FLIGHT_REQUEST_BYTES = 4 * 1024 ** 2;
+
+/** `Relays.releaseSender` ends the hold. */
+export function holdForReplies(connection: Connection): void {
+  if (!connection.awaitsForwarded) connection.hold();
+  connection.awaitsForwarded = true;
+}
+
+/** Call after sending. The limit doubles whenever it is reached. */
+export function holdAtLimit(connection: Connection): void {
+  if (connection.forwarded < connection.forwardLimit) return;
+  connection.forwardLimit = Math.min(2 * connection.forwardLimit, FORWARD_LIMIT_MAX);
+  holdForReplies(connection);
+}
+
+export function noteReplies(connection: Connection, count: number, bytes: number): void {
+  if (bytes * connection.forwardLimit > IN_FLIGHT_REPLY_BYTES * count)
+    connection.forwardLimit = Math.ceil((IN_FLIGHT_REPLY_BYTES * count) / bytes);
+}
+
+/** Whether a client is within its share. `senders` are the clients that have asked before. */
+export function hasByteShare(senders: Set<Connection>, connection: Connection): boolean {
+  if (connection.forwarded === 0) return false;
+  for (const sender of senders) if (sender.forwarded === 0) senders.delete(sender);
+  return connection.unanswered * senders.add(connection).size < IN_FLIGHT_REQUEST_BYTES;
+}

@@ -1,0 +1,99 @@
+/**
+ * Tells from a script's source that it uses only its declared keys, as locks and rate limiters do. Such a script cannot
+ * turn out to need splitting, so its client's later requests need not wait for it. Any doubt counts against it.
+ */
+import { commandByName } from '../../../config/commands/table.js';
+import { parse } from '../../lua/syntax/parser.js';
+import { type Expression, isMultiple, type Statement, type Variable } from '../../lua/syntax/tree.js';
+import { MAY_REACH } from '../../partition/routing/refusals.js';
+import { withoutShebang } from './chunks.js';
+import { coversDatabase } from './reach.js';
+import type { Code } from './run.js';
+
+/** The acceptor serves nobody while it parses. */
+const SOURCE_MAX = 16 * 1024;
+/** Other than in the forms that `#allows` knows, these could change KEYS or hide a call. */
+const DOUBTFUL: readonly string[] = ['KEYS', 'redis', 'server', '_G', 'getfenv', 'setfenv', 'load', 'loadstring'];
+
+const verdicts = new WeakMap<Code, boolean>();
+
+export function keepsToDeclaredKeys(code: Code): boolean {
+  const verdict = verdicts.get(code) ?? (code.source.length <= SOURCE_MAX && examine(code.source));
+  verdicts.set(code, verdict);
+  return verdict;
+}
+
+function examine(source: string): boolean {
+  try {
+    return new Examination().allowsAll(parse(withoutShebang(source), '@user_script').main.block);
+  } catch {
+    // The run reports the syntax error.
+    return false;
+  }
+}
+
+const isGlobal = (node: Expression, name: string): boolean => node.kind === 'global' && node.name === name;
+const constantOf = (node: Expression | undefined): unknown => (node?.kind === 'constant' ? node.value : undefined);
+
+/** The `name` of `redis.name`. */
+function libraryField(node: Expression): unknown {
+  const isField = node.kind === 'index' && (isGlobal(node.object, 'redis') || isGlobal(node.object, 'server'));
+  return isField ? constantOf(node.key) : undefined;
+}
+
+const isCaller = (node: Expression): boolean => libraryField(node) === 'call' || libraryField(node) === 'pcall';
+
+class Examination {
+  /** The variables that hold an element of KEYS throughout. */
+  readonly #keys = new Set<Variable>();
+
+  /** Checks the nodes in the fields or elements of `parent`. A variable refers back to its function, and is skipped. */
+  allowsAll(parent: object): boolean {
+    return Object.values(parent).every((child: unknown) => {
+      if (typeof child !== 'object' || child === null || 'owner' in child) return true;
+      return 'kind' in child ? this.#allows(child as Expression | Statement) : this.allowsAll(child);
+    });
+  }
+
+  #allows(node: Expression | Statement): boolean {
+    switch (node.kind) {
+      case 'global':
+        return !DOUBTFUL.includes(node.name);
+      case 'index':
+        if (libraryField(node) !== undefined) return !isCaller(node);
+        return this.allowsAll(this.#isKey(node) ? [node.key] : node);
+      case 'unary':
+        return isGlobal(node.operand, 'KEYS') || this.allowsAll(node);
+      case 'call':
+        if (!('callee' in node) || node.method !== undefined || !isCaller(node.callee)) break;
+        return this.#allowsCommand(node.args) && this.allowsAll(node.args);
+      case 'assign':
+        return !node.targets.some((target) => this.#isKey(target)) && this.allowsAll(node);
+      case 'local':
+        this.#declare(node.variables, node.values);
+    }
+    return this.allowsAll(node);
+  }
+
+  #declare(variables: readonly Variable[], values: readonly Expression[]): void {
+    for (const [i, variable] of variables.entries())
+      if (!variable.isAssigned && this.#isKey(values[i])) this.#keys.add(variable);
+  }
+
+  #isKey(node: Expression | undefined): boolean {
+    if (node?.kind === 'variable') return this.#keys.has(node.variable);
+    return node?.kind === 'index' && isGlobal(node.object, 'KEYS');
+  }
+
+  #allowsCommand(words: readonly Expression[]): boolean {
+    const command = commandByName(String(constantOf(words[0])));
+    if (command === undefined || command.subcommands.size !== 0 || coversDatabase(command)) return false;
+    if (command.name === 'select' || MAY_REACH.includes(command.name)) return false;
+    return command.keys.every(({ first, last, step, counted, keyword }) => {
+      if (counted !== undefined || keyword !== undefined || (last < 0 && isMultiple(words.at(-1)))) return false;
+      const end = last < 0 ? words.length + last : first + last;
+      for (let at = first; at <= end; at += step) if (!this.#isKey(words[at])) return false;
+      return true;
+    });
+  }
+}
