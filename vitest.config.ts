@@ -48,7 +48,7 @@ const STAGES = [
       ...THREADS,
       name: 'units',
       include: [...SLOW_UNITS, allIn('fuzz')],
-      exclude: [allIn('fuzz/{restarts,modes,redis,search}')],
+      exclude: [allIn('fuzz/{restarts,modes,redis,search,split}')],
     },
     { ...THREADS, name: 'garbage', include: MUCH_GARBAGE },
   ],
@@ -56,7 +56,7 @@ const STAGES = [
     {
       ...WITH_PEERS,
       name: 'servers',
-      include: [allIn('{integration,ecosystem,browser,fuzz/restarts,fuzz/modes,fuzz/redis,fuzz/search}')],
+      include: [allIn('{integration,ecosystem,browser,fuzz/restarts,fuzz/modes,fuzz/redis,fuzz/search,fuzz/split}')],
       exclude: [...QUICK_SERVERS, ...REDIRECTING],
     },
     { ...PROCESSES, name: 'redirecting', include: REDIRECTING, isolate: true },

@@ -163,6 +163,8 @@ export class Connection {
   forwardLimit = 32;
   /** The connection is held until all `forwarded` requests are answered. */
   awaitsForwarded = false;
+  /** The tags of its invalidations that other groups have not answered (handlers/partition/everywhere/invalidate.ts). */
+  invalidating: Map<string, number> | undefined;
 
   // Settings, written by the client's own commands: AUTH, SELECT, READONLY, CLIENT REPLY and GROUP LINK.
 

@@ -4,6 +4,7 @@
  * (docs/internals/write-path.md#pipelines).
  */
 import type { Client } from '../../acceptor/clients/client.js';
+import { nameOf } from '../../acceptor/clients/tracking/tracking.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { AcceptorRequest } from '../../acceptor/turn/acceptor-requests.js';
 import { blocks } from '../../config/commands/blocking.js';
@@ -20,6 +21,8 @@ import {
   LOCAL_SPREAD,
   LOCAL_UNROUTED,
 } from '../../engine/layout/connection.js';
+import { TAG_BYTES_MAX } from '../../engine/layout/tags.js';
+import { isInvalidation } from '../partition/routing/route-table.js';
 import { staysHere } from '../transactions/multi/divert.js';
 import type { TransactionParts } from '../transactions/multi/parts.js';
 
@@ -27,8 +30,6 @@ import type { TransactionParts } from '../transactions/multi/parts.js';
 const UNUSUAL = CONN_MONITOR | CONN_SINGLE | CONN_SUBSCRIBED | CONN_TRACKED;
 
 export const isPublish = ({ name }: Command): boolean => name === 'publish' || name === 'spublish';
-export const isInvalidation = ({ name }: Pick<Command, 'name'>): boolean =>
-  name === 'cache.invalidate' || name === 'cache.stale';
 
 const isPlain = (command: Command): boolean => command.place === 'shard' && !blocks(command);
 
@@ -38,6 +39,14 @@ function ordinaryClient({ clients, acceptor }: TransactionParts, connection: Con
   return (acceptor.records.flags(connection) & UNUSUAL) === 0 ? client : undefined;
 }
 
+/** Whether the request may give a key a tag that its client is invalidating. It then waits for that. */
+function mayRenewTag({ invalidating }: Connection, command: Command, request: AcceptorRequest): boolean {
+  if (invalidating === undefined) return false;
+  if (command.name !== 'cache.set' && command.name !== 'cache.lease')
+    return command.name === 'exec' || command.name === 'restore' || runsScript(command);
+  return request.args.some((arg) => arg.length <= TAG_BYTES_MAX && invalidating.has(nameOf(arg)));
+}
+
 const mayForward = ({ routing }: TransactionParts, connection: Connection): boolean =>
   connection.hops === 0 && routing.singles.relays.mayOwn(connection);
 
@@ -45,7 +54,7 @@ const mayForward = ({ routing }: TransactionParts, connection: Connection): bool
 export function isOrderedByLog(server: TransactionParts, connection: Connection, request: AcceptorRequest): boolean {
   const client = ordinaryClient(server, connection);
   const command = commandById(request.command) as Command;
-  if (client === undefined) return false;
+  if (client === undefined || mayRenewTag(connection, command, request)) return false;
   const writes = command.flags.has('write');
   if (request.reason === LOCAL_UNROUTED)
     return runsScript(command) ? mayForward(server, connection) : connection.hops === 0 && writes && isPlain(command);
@@ -84,7 +93,7 @@ export function overlapsForwarded(server: TransactionParts, connection: Connecti
   if (reason !== LOCAL_COMMAND && reason !== LOCAL_SPREAD && reason !== LOCAL_UNROUTED) return false;
   const client = ordinaryClient(server, connection);
   const command = commandById(request.command) as Command;
-  if (client === undefined || connection.isLeaderless) return false;
+  if (client === undefined || connection.isLeaderless || mayRenewTag(connection, command, request)) return false;
   if (connection.isMemcached) return reason === LOCAL_UNROUTED && command.name.endsWith('|store');
   if (runsScript(command)) return mayForward(server, connection);
   if (command.name === 'exec')

@@ -71,7 +71,7 @@ import type { BlockingParts } from '../blocking/blocking.js';
 import type { Call } from '../blocking/call.js';
 import type { LeaderlessParts } from '../leaderless/leaderless.js';
 import { QuickLeaderless } from '../leaderless/quick.js';
-import { hasKeys } from '../partition/routing/route-table.js';
+import { hasKeys, isInvalidation } from '../partition/routing/route-table.js';
 import { catchUp, seemsFull } from '../request/catch-up.js';
 import { decodeArguments } from '../request/decode-arguments.js';
 import { encodeAnswer, failureOf, measure, wordsOfFrame } from '../request/measure.js';
@@ -97,7 +97,7 @@ import { flushLeaderlessToo, isLeaderless, leaderlessRefusal, runLeaderless } fr
 import { screenKeys } from './multi-shard/screen-keys.js';
 import { invalidate } from './partition/everywhere/invalidate.js';
 import { runOnGroups, scopeOf } from './partition/everywhere/keyspace.js';
-import { isInvalidation, isPublish } from './pipelined.js';
+import { isPublish } from './pipelined.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { readIndex } from './search/search.js';
 import { UnknownCommands } from './unknown.js';

@@ -8,6 +8,8 @@
 export const ROUTES_BINS: u32 = 0;
 /** u8: 0 while all keys are in this group, and stay there. No key needs a check then. */
 export const ROUTES_DIVIDED: u32 = 192;
+/** u8: 1 if the next call of the framer must leave to the acceptor whatever may give a key tags. */
+export const ROUTES_CHECKS_TAGS: u32 = 193;
 /** u32: the most requests that the next call of the framer may forward. */
 export const ROUTES_FORWARD_LIMIT: u32 = 196;
 /** u32: the bytes used at ROUTES_RECORDS. */

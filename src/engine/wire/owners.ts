@@ -2,7 +2,7 @@
  * In a partitioned cluster, checks which group owns a request's keys (docs/reference/clusters.md). A request for
  * another group is forwarded (forward.ts). The acceptor gets all that is not that simple (partition/routing).
  */
-import { COPY, MOVE } from "../generated/commands";
+import { CACHE_LEASE, CACHE_SET, COPY, MOVE, RESTORE } from "../generated/commands";
 import { FRAME_ARGC, FRAME_COMMAND } from "../layout/batch";
 import { ROUTE_ELSEWHERE, ROUTE_HERE, SLOT_BINS } from "../layout/bins";
 import {
@@ -13,7 +13,7 @@ import { CONN_CLUSTERED, CONN_DATABASE, CONN_FLAGS, CONN_SCREENED } from "../lay
 import { BIN_SLOTS } from "../layout/placement";
 import {
   PLACE_AWAY, PLACE_CROSS, PLACE_KEYED, PLACE_REACHING, PLACE_ROUTE_SHIFT, PLACE_SCATTERED, ROUTES_BINS,
-  ROUTES_DIVIDED, ROUTES_NEAR,
+  ROUTES_CHECKS_TAGS, ROUTES_DIVIDED, ROUTES_NEAR,
 } from "../layout/routes";
 import { commandEntry } from "./commands";
 import { forward } from "./forward";
@@ -64,8 +64,15 @@ function isNear(route: u32): bool {
   return ((<u32>load<u8>(framer().routes + (route >> 3), ROUTES_NEAR) >> (route & 7)) & 1) != 0;
 }
 
+/** Scripts and EXEC are among the acceptor's commands, and must not take their fast paths. */
+@inline
+function mayGiveTags(id: u32, flags: u32): bool {
+  return id == CACHE_SET || id == CACHE_LEASE || id == RESTORE || (flags & COMMAND_LOCAL) != 0;
+}
+
 /** Checks the current request, and forwards it if it can. */
 export function checkOwner(connection: usize, id: u32, flags: u32, args: u32): u32 {
+  if (load<u8>(framer().routes, ROUTES_CHECKS_TAGS) != 0 && mayGiveTags(id, flags)) return UNDECIDED;
   const end = writeAt;
   const size = sealFrame(id, args);
   // Padding would be taken for an argument if the request is parked and its connection closes.

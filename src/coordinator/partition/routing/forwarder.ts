@@ -12,7 +12,13 @@ import type { Exchange, Part } from '../../../acceptor/connection/exchange.js';
 import type { Forwarding } from '../../../acceptor/turn/forwarding.js';
 import { CONN_SCREENED } from '../../../engine/layout/connection.js';
 import { SHARDS_MAX } from '../../../engine/layout/placement.js';
-import { BUNDLE_COUNT, BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_FORWARD_LIMIT } from '../../../engine/layout/routes.js';
+import {
+  BUNDLE_COUNT,
+  BUNDLE_ROUTE,
+  ROUTES_BUNDLE,
+  ROUTES_CHECKS_TAGS,
+  ROUTES_FORWARD_LIMIT,
+} from '../../../engine/layout/routes.js';
 import { bufferOver } from '../../../shards/wasm/buffer-over.js';
 import { Bundle, type BundleHost } from './bundle.js';
 import { MemcachedBundle } from './memcached-bundle.js';
@@ -49,6 +55,7 @@ export class Forwarder implements Forwarding, BundleHost {
     const { engine, records } = this.#server.acceptor;
     const at = (this.#table.address + ROUTES_FORWARD_LIMIT) >>> 2;
     engine.unsigned[at] = Math.max(connection.forwardLimit - connection.forwarded, 1);
+    engine.bytes[this.#table.address + ROUTES_CHECKS_TAGS] = Number(connection.invalidating !== undefined);
     const tracking = this.#trackingOf(connection);
     if (tracking === undefined || connection.hops !== 0) return;
     // A bundle cannot send invalidations to another client. And those of the client's own write would wait for the

@@ -33,6 +33,10 @@ export const routeOf = (place: number): number => place >>> PLACE_ROUTE_SHIFT;
 /** Whether a command is routed by its keys. Shard channels have slots too, but belong to no group. */
 export const hasKeys = ({ keys }: Command): boolean => keys.length !== 0 && keys[0]?.access !== 'not_key';
 
+/** These name no key, and are routed to the owners of all bins. */
+export const isInvalidation = ({ name }: Pick<Command, 'name'>): boolean =>
+  name === 'cache.invalidate' || name === 'cache.stale';
+
 export class RouteTable {
   readonly #engine: Engine;
   /** The block in the acceptor's memory; 0 until the cluster is partitioned. */

@@ -3,7 +3,7 @@ import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promi
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
-import { hasKeys } from './route-table.js';
+import { hasKeys, isInvalidation } from './route-table.js';
 
 /** Most requests end within a few turns. A timer takes a millisecond. */
 const QUICK_POLLS = 8;
@@ -59,5 +59,11 @@ function runsOnKeys({ clients, blocked }: Parts, connection: Connection): boolea
   const client = clients.find(connection);
   if (client !== undefined && blocked.isIdle(client)) return false;
   const command = client?.lastLocal;
-  return command === undefined || connection.isMemcached || hasKeys(command) || command.name === 'exec';
+  return (
+    command === undefined ||
+    connection.isMemcached ||
+    hasKeys(command) ||
+    command.name === 'exec' ||
+    isInvalidation(command)
+  );
 }

@@ -75,9 +75,9 @@ const bytesOf = (chunks: readonly Uint8Array[]): number => chunks.reduce((sum, {
 export const isShort = (args: readonly Uint8Array[]): boolean =>
   args.length <= ARGS_AT_ONCE && bytesOf(args) <= SHARED_MAX;
 
-/** Whether the client has sent nothing after its oldest unanswered request, which may then be sent again. */
-export const isLone = (sender: Connection): boolean =>
-  sender.exchanges.length + sender.staged <= 1 && !sender.isInCommand;
+/** Whether the client has sent nothing after its `count` oldest unanswered requests, which may then be sent again. */
+export const isLone = (sender: Connection, count = 1): boolean =>
+  sender.exchanges.length + sender.staged <= count && !sender.isInCommand;
 
 /** Encoded requests for one group. Only the last reply is kept. */
 export interface Parcel extends CallOptions {

@@ -32,7 +32,7 @@ import type { UnitParts } from '../parts.js';
 import type { ScriptRun } from '../runner/run.js';
 import { ROLLED_BACK } from '../scripts/limits.js';
 import type { ScriptParts } from '../scripts/scripts.js';
-import type { SplitCall } from '../scripts/threads/messages.js';
+import type { SplitCall } from '../scripts/task.js';
 import { byteString, byteStrings } from './eval.js';
 
 type Parts = Environment & ForwardingParts & StatsParts & ClusterParts & ScriptParts & UnitParts;

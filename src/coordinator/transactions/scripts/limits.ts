@@ -38,6 +38,10 @@ export function outcomeOf(reason: AbortReason): ScriptOutcome {
   return outcome;
 }
 
+/** Whether it is the outcome of a confined script. Nothing else of its transaction may then run. */
+export const hasReachedTooFar = (outcome: Failure): boolean =>
+  outcome === BEYOND_SLOT || outcome.text.startsWith(IN_OTHER_BIN);
+
 /** The acceptor serves nobody while it compiles, so it leaves larger sources to a script thread. */
 const INLINE_SOURCE_MAX = 64 * 1024;
 

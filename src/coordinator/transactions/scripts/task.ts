@@ -6,7 +6,6 @@ import type { History, Stop } from '../runner/debug/messages.js';
 import type { ScriptHost, ScriptResult, ScriptRun } from '../runner/run.js';
 import type { Logged } from '../scheduler/unit.js';
 import type { RecordingLimits } from '../session/recording.js';
-import type { SplitCall } from './threads/messages.js';
 import type { TransactionPart } from './transaction-parts.js';
 
 /** The outcome of a probe (see `isProbe`) that was stopped before its first write. */
@@ -39,6 +38,15 @@ export interface ScriptTask {
    * again in each rerun.
    */
   readonly ask: ScriptHost['ask'];
+}
+
+/** An engine command of a split script. The answer is its reply, or undefined to end the script. */
+export interface SplitCall {
+  readonly type: 'call';
+  readonly command: number;
+  readonly args: readonly string[];
+  readonly database: number;
+  readonly protocol: number;
 }
 
 /** A script that runs call by call, on no shard (eval/split.ts). */

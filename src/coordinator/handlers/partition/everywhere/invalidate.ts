@@ -2,9 +2,13 @@
  * CACHE.INVALIDATE and CACHE.STALE in a partitioned cluster. Each group gets its bins like a forwarded write, on the
  * relay that has the client's other requests. So an invalidation keeps its place among them without waiting for a reply.
  * While bins change hands, it waits for the earlier requests and follows the bins (`cover`).
+ *
+ * Each group spends a log entry on it, so consecutive ones in a pipeline are merged into the first.
  */
 import type { Answer, CommandContext, Handlers } from '../../../../acceptor/clients/handler.js';
 import type { ClientParts } from '../../../../acceptor/clients/parts.js';
+import { nameOf } from '../../../../acceptor/clients/tracking/tracking.js';
+import type { Connection } from '../../../../acceptor/connection/connection.js';
 import type { Environment } from '../../../../acceptor/environment.js';
 import type { RequestParts } from '../../../../acceptor/internal/parts.js';
 import type { Replication } from '../../../../acceptor/replication/replication.js';
@@ -12,36 +16,62 @@ import type { SchedulingParts } from '../../../../acceptor/scheduling/parts.js';
 import type { StatsParts } from '../../../../acceptor/stats/parts.js';
 import { commandByName } from '../../../../config/commands/table.js';
 import { BINS, ROUTE_HERE, ROUTE_WAIT } from '../../../../engine/layout/bins.js';
-import { INVALIDATED_MAX } from '../../../../engine/layout/tags.js';
+import { INVALIDATED_MAX, TAG_BYTES_MAX } from '../../../../engine/layout/tags.js';
 import { Failure, OK } from '../../../../rings/messages/value.js';
 import { cover, type Scope } from '../../../partition/everywhere/keyspace.js';
 import { coverageOf } from '../../../partition/everywhere/part.js';
 import type { GroupState } from '../../../partition/protocol/state.js';
 import type { Received } from '../../../partition/routing/call.js';
+import { isInvalidation } from '../../../partition/routing/route-table.js';
 import { errorOf, isLone, isShort, parcelOf, runShare } from '../../../partition/routing/single-forwarder.js';
 import { measure } from '../../../request/measure.js';
 import { RequestContext } from '../../../request/request-context.js';
 import type { ClusterParts } from '../../../topology/parts.js';
-import { isInvalidation } from '../../pipelined.js';
 import { waiting } from './helpers.js';
+import { nextInvalidations } from './next-invalidations.js';
 
 type Parts = Environment & ClusterParts & RequestParts & SchedulingParts & ClientParts & StatsParts;
 type Context = CommandContext<Parts>;
 
 const HAS_MOVED = new Failure('TRYAGAIN slots are changing hands');
 
-export function invalidate(context: Context, scope: Scope): Promise<Answer> {
+/** By connection: the answer to its commands up to this value of `Connection.commands`. */
+const MERGED = new WeakMap<Connection, { readonly last: number; readonly answer: Promise<Answer> }>();
+
+export async function invalidate(context: Context, scope: Scope): Promise<Answer> {
+  const { server, client, connection, command, args } = context;
+  const { commands } = connection;
+  const merged = MERGED.get(connection);
+  if (merged !== undefined && commands <= merged.last) {
+    connection.onProposed?.(true);
+    return waiting(context, merged.answer);
+  }
+  // The rest of the read has then been saved.
+  await Promise.resolve();
+  const isValid = isShort(args) && args.every(({ length }) => length <= TAG_BYTES_MAX);
+  const next = isValid ? nextInvalidations(connection.input, command.name) : [];
+  if (next.length === 0) return waiting(context, send(context, scope, 1));
+  const all = new RequestContext(server, client, command, { args: [...args, ...next.flat()] });
+  const answer = send(all, scope, 1 + next.length);
+  MERGED.set(connection, { last: commands + next.length, answer });
+  return waiting(context, answer);
+}
+
+/** `count` is the number of requests that the context stands for. */
+function send(context: Context, scope: Scope, count: number): Promise<Answer> {
   const byRoute = new Map<number, number[]>();
   for (const bin of scope.bins) {
     const route = context.server.routing.table.routeOfBin(bin);
     if (byRoute.get(route)?.push(bin) === undefined) byRoute.set(route, [bin]);
   }
-  return waiting(context, mayOverlap(context, byRoute) ? overlap(context, scope, byRoute) : follow(context, scope));
+  return mayOverlap(context, byRoute) ? overlap(context, scope, byRoute, count) : follow(context, scope);
 }
 
 function mayOverlap({ server, connection, args }: Context, byRoute: ReadonlyMap<number, unknown>): boolean {
   const { groups, routing, pause } = server;
-  if (byRoute.has(ROUTE_WAIT) || connection.awaitsForwarded || pause.mode !== undefined || !isShort(args)) return false;
+  // The engine refuses an invalidation while any bin of the database is sealed.
+  const isHandingOver = byRoute.has(ROUTE_WAIT) || (groups.state?.outgoing?.phase ?? 'copying') !== 'copying';
+  if (isHandingOver || connection.awaitsForwarded || pause.mode !== undefined || !isShort(args)) return false;
   if (byRoute.size === 1 && byRoute.has(ROUTE_HERE)) return true;
   return connection.hops === 0 && !groups.links.hasEarlierRelease && !routing.singles.relays.isRestricted(connection);
 }
@@ -58,7 +88,12 @@ async function coverBins({ server, command, args }: Context, scope: Scope): Prom
   return OK;
 }
 
-async function overlap(context: Context, scope: Scope, byRoute: ReadonlyMap<number, number[]>): Promise<Answer> {
+async function overlap(
+  context: Context,
+  scope: Scope,
+  byRoute: ReadonlyMap<number, number[]>,
+  count: number,
+): Promise<Answer> {
   const { server, connection, command, args } = context;
   const { table, singles } = server.routing;
   const { commands } = connection;
@@ -68,14 +103,32 @@ async function overlap(context: Context, scope: Scope, byRoute: ReadonlyMap<numb
       parcelOf(table.ownerOf(route), [['group|invalidate', [Buffer.from(bins), command.name, ...args]]], true),
     );
   const own = byRoute.get(ROUTE_HERE);
-  const [replies, reply = []] = await singles.scatter(connection, parcels, own && (() => runHere(context, own)));
+  const tags = parcels.length === 0 ? [] : args.map(nameOf);
+  countTags(connection, tags, 1);
+  const [replies, reply = []] = await singles
+    .scatter(connection, parcels, own && (() => runHere(context, own)))
+    .finally(() => countTags(connection, tags, -1));
   const error = [reply, ...replies].map(errorOf).find((text) => text !== undefined);
   if (error === undefined) return OK;
   // An invalidation may be repeated, but not behind a later request. A node of an earlier release leaves no choice.
-  if (connection.commands !== commands && !isLone(connection) && !error.startsWith('ERR unknown subcommand'))
+  if (connection.commands !== commands && !isLone(connection, count) && !error.startsWith('ERR unknown subcommand'))
     return new Failure(error);
   connection.hold();
   return coverBins(context, scope).finally(() => connection.release());
+}
+
+/**
+ * A group that has lost a bin repeats the invalidation at the new owner, where it covers all keys. So the client must not
+ * give a key one of these tags meanwhile (pipelined.ts).
+ */
+function countTags(connection: Connection, tags: readonly string[], step: 1 | -1): void {
+  const counts = connection.invalidating ?? new Map<string, number>();
+  for (const tag of tags) {
+    const count = (counts.get(tag) ?? 0) + step;
+    if (count === 0) counts.delete(tag);
+    else counts.set(tag, count);
+  }
+  connection.invalidating = counts.size === 0 ? undefined : counts;
 }
 
 /** A move waits for this, but not for ever. So it checks afterwards that the group still has the bins. */
@@ -100,8 +153,11 @@ function invalidateBins({ server, client, connection, args, words, isQueued }: C
   if (!server.groups.isPartitioned) throw new Error('this cluster is not partitioned');
   const database = server.acceptor.records.database(connection);
   const context = new RequestContext(server, client, command, { args: args.slice(2) });
+  client.lastLocal = command;
   const refusal = server.gate.refusal(command);
-  return refusal === undefined ? measure(() => invalidate(context, { database, bins }), context) : new Failure(refusal);
+  return refusal === undefined
+    ? measure(() => waiting(context, send(context, { database, bins }, 1)), context)
+    : new Failure(refusal);
 }
 
 export const INVALIDATE_HANDLERS: Handlers<Parts> = { 'group|invalidate': invalidateBins };

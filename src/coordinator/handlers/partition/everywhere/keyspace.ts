@@ -22,11 +22,11 @@ import {
 } from '../../../partition/everywhere/keyspace.js';
 import { scanPage } from '../../../partition/everywhere/scan.js';
 import { binsOfDatabase, type Claim } from '../../../partition/protocol/map.js';
+import { isInvalidation } from '../../../partition/routing/route-table.js';
 import { limitOptions } from '../../../request/arguments.js';
 import { arrayOf, LongArray } from '../../../request/long-reply.js';
 import { countOfScan } from '../../../request/whole-scan.js';
 import type { ClusterParts } from '../../../topology/parts.js';
-import { isInvalidation } from '../../pipelined.js';
 import { speaksToAll, waiting } from './helpers.js';
 
 type Parts = Environment & ClusterParts & RequestParts & SchedulingParts;

@@ -8,7 +8,7 @@ import type { ScriptResult } from '../../runner/run.js';
 import type { AbortReason } from '../../session/abort.js';
 import type { UnitSettings } from '../../session/contract.js';
 import type { Flush } from '../../session/unit-shards.js';
-import type { ScriptTask } from '../task.js';
+import type { ScriptTask, SplitCall } from '../task.js';
 import type { PartsRun } from '../transaction-parts.js';
 
 export interface ThreadData extends ThreadSetup {
@@ -45,15 +45,6 @@ export interface Job extends Pick<ScriptTask, 'run' | 'limits' | 'isProbe' | 'dr
 export interface SplitJob extends Pick<Job, 'run' | 'maxMemory'> {
   readonly isSplit: true;
   readonly maxSteps: number;
-}
-
-/** An engine command of a split script. The answer is its reply, or undefined to end the script. */
-export interface SplitCall {
-  readonly type: 'call';
-  readonly command: number;
-  readonly args: readonly string[];
-  readonly database: number;
-  readonly protocol: number;
 }
 
 /** The thread sleeps until it has the answer: the debugger's command, whether it has the shard now, or a reply. */

@@ -1,0 +1,102 @@
+/** One client's requests get the same replies from a cluster that splits, while its slots move, as from a single server. */
+import { isDeepStrictEqual } from 'node:util';
+import { expect, it, onTestFinished } from 'vitest';
+import { binOf } from '../../../src/coordinator/partition/protocol/map.js';
+import type { ClusterNode } from '../../support/cluster/node.js';
+import { Diskless, infoField } from '../../support/diskless.js';
+import { ask, binOfKey, Groups, statusOf } from '../../support/groups.js';
+import { Random } from '../../support/random.js';
+import { plain, RawClient, request, type Word } from '../../support/raw-client.js';
+import { ifThorough, SEED, sized } from '../../support/seed.js';
+import { useServers } from '../../support/servers.js';
+import { waitFor } from '../../support/wait.js';
+import { KEYS, LIBRARY, Requests } from './requests.js';
+
+const servers = useServers();
+const BINS = [...new Set(KEYS.map(binOfKey)), binOf(1, 0)];
+const MOVES_MIN = 6;
+const ALL_DATA = [0, 1].flatMap((database) => [
+  ['SELECT', database],
+  ...KEYS.flatMap((key) => [
+    ['GET', key],
+    ['LRANGE', key, 0, -1],
+    ['HGETALL', key],
+    ['PERSIST', key],
+  ]),
+]);
+
+const shown = (value: unknown) => JSON.stringify(value).replace(/\.{9,}/g, (dots) => `<${dots.length}>`);
+
+async function compare(clients: readonly RawClient[], pipeline: readonly Word[][]): Promise<void> {
+  const [expected = [], received = []] = await Promise.all(
+    clients.map(async (client) => {
+      client.send(Buffer.concat(pipeline.map((words) => request(...words))));
+      return (await client.replies(pipeline.length)).map(plain);
+    }),
+  );
+  const at = expected.findIndex((reply, i) => !isDeepStrictEqual(reply, received[i]));
+  if (at < 0) return;
+  const lines = pipeline.map((words, i) => `${i === at ? '>' : ' '} ${shown(words)}`);
+  const replay = `SEED=${SEED} npx vitest run test/fuzz/split`;
+  throw new Error([`expected ${shown(expected[at])}`, `received ${shown(received[at])}`, ...lines, replay].join('\n'));
+}
+
+async function startNodes(storage: string, count: number, replicas: number, shards: number): Promise<ClusterNode[]> {
+  const options = { shards, 'cluster-cross-slot': 'split', 'cluster-write-timeout': 60_000, 'cluster-tick': 200 };
+  if (storage === 'disk') {
+    const groups = await Groups.start(count, { replicas, options: { ...options, appendfsync: 'no' } });
+    onTestFinished(() => groups.end());
+    return groups.nodes;
+  }
+  const cluster = await Diskless.make(count, replicas, options);
+  onTestFinished(() => cluster.end());
+  await (await cluster.heal()).settle();
+  for (const node of cluster.nodes) await ask(node, 'CONFIG', 'SET', 'cluster-balance', 'no');
+  return cluster.nodes;
+}
+
+/** Returns whether any bin has moved. Only a leader starts a move, and a flush makes it fail. */
+async function moveSome(nodes: readonly ClusterNode[], random: Random): Promise<boolean> {
+  const node = random.pick(nodes);
+  const { group, groups } = await statusOf(node);
+  const bins = BINS.filter((bin) => groups.find(({ id }) => id === group)?.bins.includes(bin) && random.chance(0.5));
+  const target = random.pick(groups.filter(({ id }) => id !== group)).id;
+  const number = await ask(node, 'GROUP', 'MOVE', target, ...bins.map(String)).catch(() => undefined);
+  if (number === undefined) return false;
+  const find = async () => (await statusOf(node)).moves.find((one) => one.from === group && one.number === number);
+  await waitFor(async () => ((await find())?.endMs ?? 0) !== 0, 120_000);
+  return (await find())?.error === '';
+}
+
+it.each([
+  { storage: 'memory', count: 3, replicas: 1, shards: 1, protocol: 2 },
+  { storage: 'disk', count: 2, replicas: 2, shards: 2, protocol: 3 },
+  ...ifThorough(
+    { storage: 'memory', count: 3, replicas: 1, shards: 4, protocol: 3 },
+    { storage: 'memory', count: 3, replicas: 2, shards: 1, protocol: 2 },
+  ),
+])('$count groups of $replicas in $storage, $shards shards, RESP $protocol', { timeout: 600_000 }, async (shape) => {
+  const { storage, count, replicas, shards, protocol } = shape;
+  const nodes = await startNodes(storage, count, replicas, shards);
+  const node = nodes[SEED % nodes.length] as ClusterNode;
+  const clients = [await RawClient.open((await servers.start()).port), await node.open()];
+  for (const client of clients) {
+    onTestFinished(() => client.close());
+    await client.call('HELLO', protocol);
+    expect(await client.call('FUNCTION', 'LOAD', LIBRARY)).toBe('fuzz');
+  }
+  let [moves, isOver] = [0, false];
+  const move = async (random: Random) => {
+    while (!isOver) moves += Number(await moveSome(nodes, random));
+  };
+  const moving = move(new Random(SEED));
+  const requests = new Requests(new Random(100 * SEED + 10 * replicas + shards));
+  try {
+    for (let round = 0; round < sized(300) || moves < MOVES_MIN; round++) await compare(clients, requests.pipeline());
+    await compare(clients, ALL_DATA);
+  } finally {
+    isOver = true;
+    await moving;
+  }
+  expect(Number(await infoField(node, 'cluster', 'cluster_cross_slot_splits'))).toBeGreaterThan(100);
+});
