@@ -146,7 +146,7 @@ function createProgram(
     'spread',
     'Let this cluster grow by serve --join. With more nodes than replicas, keys used together need a hash tag',
   )
-    .option('--replicas <n>', 'nodes that have each key, 1 to 5', '3')
+    .option('--replicas <n|all>', 'nodes that have each key, 1 to 5; all: it stays one group', '3')
     .action(change((_, { replicas = '' }) => ['GROUP', 'SPREAD', replicas]));
   command('drain <node>', 'Let others take over from a node, and wait until it may be stopped')
     .option('--timeout <time>', 'stop waiting after this time, with exit code 3; 0: never', '0')

@@ -20,7 +20,7 @@ export function groupsText(document: GroupsDocument): string {
   const shown = [...moves.filter(({ endMs }) => endMs !== 0).slice(-ENDED_MOVES_SHOWN), ...moves.filter(isRunning)];
   const notes = [...notesOn(document), ...shown.map(moveText)];
   const lines = [
-    `${count(groups.length, 'group')}, ${count(nodes, 'node')}, ${keys}, each on ${count(replicas, 'node')}`,
+    `${count(groups.length, 'group')}, ${count(nodes, 'node')}, ${keys}, each on ${document.isOneGroup ? 'all nodes' : count(replicas, 'node')}`,
     '',
     ...tableLines([NODE_HEAD, ...nodeRows(document)].map((row) => (zones.length === 0 ? row.toSpliced(1, 1) : row))),
     '',
@@ -121,6 +121,7 @@ function slotCountOf({ slots }: GroupDocument): number {
 /** What changes for clients, before it does. */
 function noteOnSlots(document: GroupsDocument): string[] {
   const { groups, replicas, isGathering } = document;
+  if (document.isOneGroup) return ['one group has all keys, so they mix freely, however many nodes join'];
   if (isGathering) return ['the keys are moving to one group, in which they mix freely'];
   const [owner, ...others] = groups.filter(({ bins }) => bins.length !== 0);
   if (owner?.reach !== 'up' || others.length !== 0) return [];

@@ -1,8 +1,8 @@
 /** Options for the Raft log and for clustering. */
 
-import { REPLICAS_MAX } from '../../rings/messages/peer-address.js';
+import { ALL_REPLICAS, REPLICAS_MAX } from '../../rings/messages/peer-address.js';
 import { logBufferBytes } from '../machine/buffers.js';
-import { INT_MAX, integer, memory } from '../types/number.js';
+import { INT_MAX, integer, memory, orAll } from '../types/number.js';
 import { boolean, fileName, oneOf, text } from '../types/text.js';
 import { effective } from './option.js';
 
@@ -75,10 +75,10 @@ export const CONSENSUS = {
     summary:
       'memory: the cluster writes no file, and heals by itself; it may forget keys, but never serves an old value',
   }),
-  replicas: effective(integer(0, REPLICAS_MAX), {
+  replicas: effective(orAll(ALL_REPLICAS, integer(0, REPLICAS_MAX)), {
     default: 0,
     defaultText: 'none; 3 with join',
-    summary: 'found a partitioned cluster in which this many nodes have each key',
+    summary: 'found a partitioned cluster in which this many nodes have each key; all: it stays one group',
   }),
   join: effective(text(/^$|^[^,\s]+:\d+(,[^,\s]+:\d+)*$/, 'host:port,host:port,...', '<list>'), {
     default: '',

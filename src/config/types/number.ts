@@ -95,6 +95,19 @@ function within(min: number, max: number, value: number, radix = 10): number | P
   return new ParseFailure(`argument must be between ${min.toString(radix)} and ${max.toString(radix)} inclusive`);
 }
 
+/** Also accepts `all`, which is read as that number. */
+export function orAll(all: number, type: OptionType<number>): OptionType<number> {
+  const format = (value: number): string => (value === all ? 'all' : type.format(value));
+  return {
+    ...type,
+    placeholder: '<n|all>',
+    expects: `${type.expects}, or all`,
+    parse: (words) => (words.join(' ').toLowerCase() === 'all' ? { ok: true, value: all } : type.parse(words)),
+    format,
+    lines: (value) => [format(value)],
+  };
+}
+
 /** Also accepts `auto`, which is read as 0. */
 export function orAuto(type: OptionType<number>): OptionType<number> {
   return {

@@ -8,7 +8,7 @@ import type { Gossip, Heard, Reach } from './gossip.js';
 import { gatheringOf } from './plan/drain.js';
 import { isSeating } from './plan/seats.js';
 import { nextStep } from './plan/steps.js';
-import { upGroups, type View, zoneOf } from './plan/view.js';
+import { nodeCount, upGroups, type View, zoneOf } from './plan/view.js';
 import {
   binsOf,
   type ClusterMap,
@@ -71,7 +71,10 @@ interface ZoneDocument {
 
 export interface GroupsDocument {
   readonly cluster: string;
+  /** With `replicas all`, the nodes that are to stay, but at least those that survive a failure. */
   readonly replicas: number;
+  /** `replicas all`. Earlier releases leave this out. */
+  readonly isOneGroup?: boolean;
   /** The reporting node's group. */
   readonly group: GroupId;
   readonly groups: readonly GroupDocument[];
@@ -109,7 +112,8 @@ export function groupsDocument({ map, own, gossip, view, doubt, isDiskless }: Gr
   );
   return {
     cluster: map.cluster,
-    replicas: map.replicas,
+    replicas: view.isOneGroup ? Math.max(view.replicas, nodeCount(view)) : view.replicas,
+    isOneGroup: view.isOneGroup,
     group: own,
     groups: documents,
     zones: zoneDocuments(documents, isDiskless, map.replicas),

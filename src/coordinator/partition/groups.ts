@@ -23,7 +23,16 @@ import { Transits } from './plan/transits.js';
 import type { View } from './plan/view.js';
 import type { Change } from './protocol/changes.js';
 import type { CopyLimits } from './protocol/copy.js';
-import { binsOf, type ClusterMap, findGroup, type GroupId, groupIdOf, homeOf, liveGroups } from './protocol/map.js';
+import {
+  binsOf,
+  type ClusterMap,
+  findGroup,
+  type GroupId,
+  groupIdOf,
+  homeOf,
+  liveGroups,
+  staysOneGroup,
+} from './protocol/map.js';
 import { checkMap } from './protocol/parse.js';
 import type { GroupReport } from './protocol/report.js';
 import type { GroupState } from './protocol/state.js';
@@ -120,6 +129,7 @@ export class Groups extends GroupReplica {
     const news: News = JSON.parse(String(reply));
     if (news.map === undefined) throw new Error("that node's cluster is not partitioned");
     const map = checkMap(news.map);
+    if (staysOneGroup(map)) throw new Error('that cluster has replicas all, and stays one group');
     const id = groupIdOf(this.#parts.replication()?.clusterId ?? '');
     const twin = this.#status?.peers.find((peer) => homeOf(map, peer.id) !== undefined);
     if (twin !== undefined) throw new Error(`that cluster already has a node named ${twin.id}`);

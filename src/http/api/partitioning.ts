@@ -58,6 +58,7 @@ export const Partitioning = z
   .object({
     cluster: z.string(),
     replicas: z.number().openapi({ description: 'Nodes in a complete group.' }),
+    isOneGroup: z.boolean().optional().openapi({ description: 'It has `replicas all`, so `replicas` grows with it.' }),
     group: z.string().openapi({ description: "This node's home group." }),
     groups: z.array(Group).readonly(),
     zones: z

@@ -13,6 +13,7 @@ import { type LogOrigin, STANDALONE_ID } from '../durability/durability.js';
 import { hasLogIn } from '../durability/stored-data.js';
 import type { ServerParts } from '../wiring/index.js';
 import { deleteLog, type Place, placeDirectory, readPlace, writePlace } from './place-file.js';
+import { adoptReplicas } from './replicas.js';
 import type { RosterService } from './roster.js';
 import { Search } from './search.js';
 
@@ -72,7 +73,8 @@ export class Placement {
     groups.membership.unplaced = undefined;
     groups.seniority.foundedAt = place.foundedAt ?? 0;
     groups.seniority.setOlder(place.older ?? []);
-    config.settle({ nodeId, peers, replicas, ...(origin === 'options' ? {} : { clusterJoin: origin === 'join' }) });
+    adoptReplicas(server, replicas);
+    config.settle({ nodeId, peers, ...(origin === 'options' ? {} : { clusterJoin: origin === 'join' }) });
     // A founder may be a member that has lost its disk. It waits for peers that know it (consensus/group/blank.ts).
     const isFounder = seat === undefined && origin === 'found';
     const isNew = seat === undefined && (origin === 'begin' || (isFounder && roster !== undefined));
@@ -82,13 +84,14 @@ export class Placement {
   }
 
   /** The roster says who founds the cluster. If this node is expelled before it has a place, it starts over. */
-  async #enter({ config, groups }: ServerParts, service: RosterService, search: Search): Promise<Place> {
+  async #enter(server: ServerParts, service: RosterService, search: Search): Promise<Place> {
+    const { groups } = server;
     for (;;) {
       const incarnation = await service.enter(this.#stopped.signal);
       const { cluster, members, replicas } = incarnation.roster as Roster;
       const isFounder = cluster === incarnation.id && groups.standing.incarnation !== incarnation;
       const others = members.flatMap(({ id, address }) => (id === incarnation.id ? [] : address));
-      config.settle({ replicas });
+      adoptReplicas(server, replicas);
       const place = await (isFounder ? search.found(search.name, service.local) : search.ask(others));
       if (place === undefined || incarnation.hasEnded) continue;
       groups.standing.incarnation = incarnation;

@@ -22,6 +22,7 @@ import { isGuest } from '../../rings/messages/guest-address.js';
 import type { ServerParts } from '../wiring/index.js';
 import { OriginWatch } from './origins.js';
 import { type Place, writePlace } from './place-file.js';
+import { adoptReplicas } from './replicas.js';
 
 const REVIEW_MS = 250;
 /** Longer than the pause between the entries of an idle leader. */
@@ -108,6 +109,7 @@ export class PlaceWatch {
   async #remember(map: ClusterMap, group: Group, isMember: boolean, wasMember = false): Promise<void> {
     const { config, groups } = this.#server;
     const { nodeId: name, peers } = config.current;
+    adoptReplicas(this.#server, map.replicas);
     const known: Place = this.#place ?? { origin: 'options', name, peers, replicas: 0, cluster: '', members: [] };
     const others = liveGroups(map).flatMap((one) => residentsOf(one).filter((node) => node.name !== name));
     // Only a group's first node has a seat before the map lists it.

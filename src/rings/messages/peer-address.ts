@@ -24,8 +24,13 @@ export interface Peer {
   readonly address: string;
 }
 
-/** The most copies of a key that a partitioned cluster keeps. */
+/** The most copies of a key in a cluster that spreads its keys over groups. */
 export const REPLICAS_MAX = 5;
+/**
+ * Stored format of `replicas all`. An earlier release takes it for the size of a group that never fills up, so it does
+ * not split the cluster either, and no feature level is needed.
+ */
+export const ALL_REPLICAS = 1000;
 
 /** Two nodes that both have keys must share one. */
 export interface PeerSecrets {

@@ -33,7 +33,7 @@ test('a group keeps its bins through a replay of its log and through a snapshot'
 
 test.each([
   [['SPREAD', '3'], 'already part of a partitioned cluster'],
-  [['SPREAD', '6'], 'the number of replicas is 1 to 5'],
+  [['SPREAD', '6'], 'the number of replicas is 1 to 5, or all'],
   [['MEET', 'nowhere'], 'host:port'],
   [['MOVE', '00000000', '7'], 'there is no other group 00000000'],
   [['MOVE', '00000000', '191'], 'bins are numbered from 0 to 190'],

@@ -44,7 +44,7 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
   subcommand('refuse', 4, 'source move:integer', 'Between nodes: ends a move unless it was accepted.'),
   subcommand('roster', 3, 'report', 'Between nodes without disks: exchanges reports, leases and votes.', ADMIN),
   subcommand('search', -7, 'bins round digest command argument...', "Between nodes: runs this group's part of a search."),
-  subcommand('spread', 3, 'replicas:integer', 'Makes this cluster the first group of a partitioned one.'),
+  subcommand('spread', 3, 'replicas', 'Makes this cluster the first group of a partitioned one.'),
   subcommand('status', 2, '', 'Describes the groups, their bins and moves as JSON.', ADMIN),
   subcommand('unlink', -3, 'ticket [group] [node]', 'Between nodes: closes a link, and waits until its requests have ended.', ADMIN),
 ]);

@@ -3,7 +3,7 @@
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import { isDiskless } from '../../../config/index.js';
-import { binsOf, liveGroups } from '../../partition/protocol/map.js';
+import { binsOf, liveGroups, staysOneGroup } from '../../partition/protocol/map.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import { toleratedFailures } from '../../topology/tolerance.js';
 import type { Fields, Section } from './section.js';
@@ -18,7 +18,7 @@ function groupFields({ groups: { map, state, guests }, config }: ClusterParts & 
     ]);
   return {
     cluster_groups: liveGroups(map).length,
-    cluster_replicas: map.replicas,
+    cluster_replicas: staysOneGroup(map) ? 'all' : map.replicas,
     cluster_group: state.id,
     cluster_group_bins: binsOf(map, state.id).length,
     cluster_group_maxmemory: config.memoryLimit,

@@ -3,7 +3,7 @@
 import type { Answer, CommandContext, Handlers } from '../../../acceptor/clients/handler.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import { hostPortOf } from '../../../rings/messages/client-address.js';
-import { REPLICAS_MAX } from '../../../rings/messages/peer-address.js';
+import { ALL_REPLICAS, REPLICAS_MAX } from '../../../rings/messages/peer-address.js';
 import { Failure, OK, Verbatim } from '../../../rings/messages/value.js';
 import { type LeaderlessParts, NOT_PARTITIONED } from '../../leaderless/leaderless.js';
 import { checkMap, parseCount } from '../../partition/protocol/parse.js';
@@ -22,8 +22,10 @@ function refuseLeaderless({ leaderless }: Parts): void {
 }
 
 async function spread({ server, words }: Context): Promise<Answer> {
-  const replicas = parseCount(words[0] as string);
-  if (replicas < 1 || replicas > REPLICAS_MAX) throw new Error(`the number of replicas is 1 to ${REPLICAS_MAX}`);
+  const isAll = words[0]?.toLowerCase() === 'all';
+  const replicas = isAll ? ALL_REPLICAS : parseCount(words[0] as string);
+  if (!isAll && (replicas < 1 || replicas > REPLICAS_MAX))
+    throw new Error(`the number of replicas is 1 to ${REPLICAS_MAX}, or all`);
   if (server.config.current.peers === '') throw new Error('this node has no peer port: start it with --replicas');
   refuseLeaderless(server);
   refuseWithoutDisks(server, ONLY_BY_JOIN);

@@ -10,13 +10,14 @@ import {
   isComplete,
   isOrphan,
   lists,
+  neededNodes,
   nodeCount,
   staying,
   stayingResidents,
   upGroups,
   type View,
 } from './view.js';
-import { hasEnoughZones, layoutOf } from './zones.js';
+import { hasEnoughZones, layoutOf, type Zoned } from './zones.js';
 
 /** Keys are gathered only up to this part of `maxmemory`, because the nodes have the keys of a move twice. */
 const GATHER_FILL = 0.75;
@@ -82,10 +83,12 @@ export function drainRefusal(view: View, name: string, mode?: DrainMode): string
   }));
   const left = groups.flatMap(stayingResidents);
   const after = { ...view, ...layoutOf(view.replicas, left), groups };
-  if (left.filter(({ isWorking }) => isWorking).length < view.replicas)
-    return `too few nodes would be left: each key needs ${view.replicas === 1 ? 'a node' : `${view.replicas} nodes`} in working order. To wait for a new node that takes its place, add --replace`;
-  const hadZones = hasEnoughZones(view.replicas, view.groups.flatMap(stayingResidents));
-  if (mode !== 'FORCE' && hadZones && !hasEnoughZones(view.replicas, left))
+  const needed = neededNodes(after);
+  if (left.filter(({ isWorking }) => isWorking).length < needed)
+    return `too few nodes would be left: each key needs ${needed === 1 ? 'a node' : `${needed} nodes`} in working order. To wait for a new node that takes its place, add --replace`;
+  const survivesZone = (nodes: readonly Zoned[]): boolean =>
+    hasEnoughZones(view.isOneGroup ? nodes.length : view.replicas, nodes);
+  if (mode !== 'FORCE' && survivesZone(view.groups.flatMap(stayingResidents)) && !survivesZone(left))
     return 'too few zones would be left: the loss of one would stop keys. Start a new node in its zone first, or add --force';
   const isShort = (group: GroupView): boolean => hasData(group) && staying(group).length < view.replicas;
   const home = groups[position] as GroupView;

@@ -31,6 +31,7 @@ export function isDownResident(node: NodeView): boolean {
 
 /** The group that a new node joins as a resident. Undefined: it begins another. */
 export function groupToJoin(view: View, name: string, zone = ''): GroupView | undefined {
+  if (view.isOneGroup) return view.groups.find(hasData);
   const down = (group: GroupView): number => staying(group).filter(isDownResident).length;
   const vacancies = (group: GroupView): number => lacking(view, group) + down(group);
   const wantsResident = (group: GroupView): boolean =>

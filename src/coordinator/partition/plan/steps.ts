@@ -69,13 +69,13 @@ function isNeeded({ groups }: View, node: NodeView): boolean {
 }
 
 /** Without data, learners wait until their group is full, so that the death of one does not cost it its quorum. */
-function promotion({ replicas }: View, group: GroupView): Step | undefined {
+function promotion({ replicas, isOneGroup }: View, group: GroupView): Step | undefined {
   const nodes = staying(group);
   const working = nodes.filter(({ isWorking }) => isWorking);
   const voters = nodes.filter(({ isVoter }) => isVoter).length;
   if (!hasData(group) && working.length < replicas && voters !== 0) return undefined;
   // A guest beyond `replicas` has come to replace another member.
-  const learner = working.find((node) => !node.isVoter && (voters < replicas || isGuest(node)));
+  const learner = working.find((node) => !node.isVoter && (isOneGroup || voters < replicas || isGuest(node)));
   return learner && { type: 'promote', node: learner.name };
 }
 
@@ -92,7 +92,8 @@ function departure(view: View, group: GroupView): Step | undefined {
 }
 
 function surplus(view: View, group: GroupView): Step | undefined {
-  const { isAutomatic, replicas } = view;
+  const { isAutomatic, isOneGroup, replicas } = view;
+  if (isOneGroup) return undefined;
   const nodes = staying(group);
   const followers = nodes.filter(({ name }) => name !== group.leader);
   const hasEnough = ({ isVoter, isWorking }: NodeView): boolean =>

@@ -1,9 +1,11 @@
 /** The map and the leaders' reports in one picture, from which all plans are made. It may be out of date. */
+import { majorityOf } from '../../../base/majority.js';
 import { ZONES_LEVEL } from '../../../config/commands/levels.js';
 import { hostAddressOf, isGuest } from '../../../rings/messages/guest-address.js';
 import {
   binsByOwner,
   type ClusterMap,
+  DEFAULT_REPLICAS,
   type Group,
   type GroupId,
   type GroupNode,
@@ -12,6 +14,7 @@ import {
   liveGroups,
   memoryShareOf,
   residentsOf,
+  staysOneGroup,
 } from '../protocol/map.js';
 import type { GroupReport } from '../protocol/report.js';
 import { hasEnoughZones, type Layout, layoutOf, type Zoned } from './zones.js';
@@ -47,7 +50,9 @@ export interface GroupView {
 
 export interface View extends Layout {
   readonly replicas: number;
-  /** `cluster-balance`. Without it, only nodes that leave make anything change. */
+  /** `replicas all`: every node is a voter of the one group, and `replicas` is only the size below which none may leave. */
+  readonly isOneGroup: boolean;
+  /** `cluster-balance`, unless the cluster stays one group. Without it, only nodes that leave make anything change. */
   readonly isAutomatic: boolean;
   /** A node is between two groups (transits.ts). */
   readonly awaitsNode: boolean;
@@ -62,7 +67,9 @@ export interface Policy extends Pick<View, 'isAutomatic' | 'awaitsNode'> {
 
 /** `reportOf` returns undefined for a group that is down. */
 export function viewOf(map: ClusterMap, reportOf: (group: GroupId) => GroupReport | undefined, policy: Policy): View {
-  const { replicas } = map;
+  const isOneGroup = staysOneGroup(map);
+  const replicas = isOneGroup ? DEFAULT_REPLICAS : map.replicas;
+  const isAutomatic = policy.isAutomatic && !isOneGroup;
   const reports = liveGroups(map).map((group) => ({ group, report: reportOf(group.id) }));
   // All leaders must make the same plan.
   const knowsZones = reports.every(({ report }) => report === undefined || (report.level ?? 0) >= ZONES_LEVEL);
@@ -85,7 +92,7 @@ export function viewOf(map: ClusterMap, reportOf: (group: GroupId) => GroupRepor
     const maxBytes = memoryShareOf(layout.seats, group, report?.maxBytes ?? 0);
     return { id, leader, nodes: members[i] as NodeView[], bins: bins.get(id) ?? [], bytes, maxBytes, report };
   });
-  return { ...layout, replicas, isAutomatic: policy.isAutomatic, awaitsNode: policy.awaitsNode, groups };
+  return { ...layout, replicas, isOneGroup, isAutomatic, awaitsNode: policy.awaitsNode, groups };
 }
 
 /** `limitMs` is how long a voter may be silent. */
@@ -177,9 +184,14 @@ export function workingVoters(nodes: readonly NodeView[]): NodeView[] {
   return nodes.filter(({ isVoter, isWorking }) => isVoter && isWorking);
 }
 
-/** Whether the group has all its copies. */
-export function isComplete({ replicas }: View, group: GroupView): boolean {
-  return workingVoters(staying(group)).length >= replicas;
+/** The nodes that must work in a group before another may leave it. A large group must also keep its quorum. */
+export function neededNodes(view: View): number {
+  return view.isOneGroup ? Math.max(view.replicas, majorityOf(nodeCount(view))) : view.replicas;
+}
+
+/** Whether the group has all the copies that it needs. */
+export function isComplete(view: View, group: GroupView): boolean {
+  return workingVoters(staying(group)).length >= neededNodes(view);
 }
 
 /** The group whose leader balances and lets new groups begin. Nothing breaks if two believe it for a while. */

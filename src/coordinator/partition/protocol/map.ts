@@ -6,6 +6,7 @@ import { BINS, SLOT_BINS } from '../../../engine/layout/bins.js';
 import { BIN_SLOTS } from '../../../engine/layout/placement.js';
 import type { ClientAddress } from '../../../rings/messages/client-address.js';
 import { isGuest } from '../../../rings/messages/guest-address.js';
+import { ALL_REPLICAS } from '../../../rings/messages/peer-address.js';
 
 /** The copies of each key in a cluster that is founded without `replicas`. */
 export const DEFAULT_REPLICAS = 3;
@@ -57,12 +58,17 @@ export interface Claim {
 export interface ClusterMap extends Dated {
   /** The id of the whole cluster: that of its first group's log. */
   readonly cluster: string;
-  /** The number of nodes in a complete group. */
+  /** The number of nodes in a complete group, or ALL_REPLICAS. */
   readonly replicas: number;
   /** By bin. */
   readonly claims: readonly Claim[];
   /** Sorted by id. */
   readonly groups: readonly Group[];
+}
+
+/** Whether a map or a configuration has `replicas all`. */
+export function staysOneGroup({ replicas }: Pick<ClusterMap, 'replicas'>): boolean {
+  return replicas === ALL_REPLICAS;
 }
 
 /** A group is named after its log's id (messages/genesis.ts). */

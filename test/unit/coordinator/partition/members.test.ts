@@ -19,6 +19,7 @@ import { defaultName, reachableHost } from '../../../../src/lifecycle/place/iden
 import { provesLeft } from '../../../../src/lifecycle/place/watch.js';
 import { NOWHERE } from '../../../../src/rings/messages/client-address.js';
 import { guestAddress } from '../../../../src/rings/messages/guest-address.js';
+import { ALL_REPLICAS } from '../../../../src/rings/messages/peer-address.js';
 
 const REPLACE_MS = 60_000;
 const SILENT_MS = { '?': 1000, '!': REPLACE_MS + 1 };
@@ -100,6 +101,46 @@ describe('a new node', () => {
     [1, ['*a-'], undefined],
   ])('with %i replicas and %j joins group %s', (replicas, groups, position) => {
     expect(groupToJoin(cluster(replicas, groups), 'x')?.id).toBe(position === undefined ? undefined : idOf(position));
+  });
+});
+
+describe('with replicas all', () => {
+  it.each(['*a', '*abcdefg', '_*abc'])('a new node joins %s', (group) => {
+    expect(groupToJoin(cluster(ALL_REPLICAS, [group]), 'x')?.id).toBe(idOf(0));
+  });
+
+  it.each([
+    ['*abcdefg', ''],
+    ['*abcdef+', '0 promote f'],
+    ['*abcde?', ''],
+    ['*abcde!', '0 remove e'],
+    ['*abc!', ''],
+    ['*a-bcd', '0 transfer b'],
+    // The other six would have no quorum.
+    ['*abcd-e?f?g?', ''],
+  ])('the leader of %s does: %s', (group, steps) => {
+    expect(stepsOf(cluster(ALL_REPLICAS, [group]))).toBe(steps);
+  });
+
+  it('a drain leaves three nodes, and a quorum', () => {
+    const refusal = (group: string, name: string) => drainRefusal(cluster(ALL_REPLICAS, [group]), name);
+    expect(refusal('*abcd', 'b')).toBeUndefined();
+    expect(refusal('*abc', 'b')).toContain('needs 3 nodes');
+    expect(refusal('*abcde?f?g?', 'b')).toContain('needs 4 nodes');
+    expect(refusal('*abcde?f?g?', 'g')).toBeUndefined();
+  });
+
+  it('a drain leaves no zone with half of the nodes', () => {
+    const view = cluster(ALL_REPLICAS, ['*abcde']);
+    const inZones = (zones: string): View => ({
+      ...view,
+      groups: view.groups.map((one) => ({
+        ...one,
+        nodes: one.nodes.map((node, i) => ({ ...node, zone: zones.charAt(i) })),
+      })),
+    });
+    expect(drainRefusal(inZones('xxyyz'), 'a')).toContain('too few zones');
+    expect(drainRefusal(inZones('xxwyz'), 'a')).toBeUndefined();
   });
 });
 
