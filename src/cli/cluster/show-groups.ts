@@ -92,7 +92,7 @@ function stateOf({ isConnected, isDraining }: GroupNodeDocument, { reach }: Grou
 }
 
 function notesOn(document: GroupsDocument): string[] {
-  const { groups, doubt, hasLease } = document;
+  const { groups, doubt, hasLease, fullDatabases = [] } = document;
   if (hasLease === false)
     return [
       'this node serves nothing without a lease from a majority of the nodes: start the missing ones, or mend the network',
@@ -100,6 +100,10 @@ function notesOn(document: GroupsDocument): string[] {
   if (doubt !== '') return [`this may be an old picture: ${doubt}`];
   return [
     ...groups.flatMap((group) => noteOn(group, document) ?? []),
+    ...fullDatabases.map(
+      ({ database, group, remedy }) =>
+        `database ${database} fills group ${group} while other groups have room: ${remedy}`,
+    ),
     ...notesOnZones(document),
     ...noteOnSlots(document),
   ];

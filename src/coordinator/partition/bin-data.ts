@@ -30,5 +30,7 @@ export interface BinData {
   purge(bins: readonly number[], token: number): Promise<void>;
   /** Whether eviction would make room for any further keys. */
   evicts(): boolean;
+  /** The memory that counts towards the limit. */
+  liveBytes(): number;
   sizes(): Promise<BinSizes>;
 }

@@ -6,6 +6,7 @@ import { hostPortText } from '../../rings/messages/client-address.js';
 import { hostAddressOf, isGuest } from '../../rings/messages/guest-address.js';
 import type { Gossip, Heard, Reach } from './gossip.js';
 import { gatheringOf } from './plan/drain.js';
+import { type FullDatabase, fullDatabasesOf } from './plan/full-databases.js';
 import { isSeating } from './plan/seats.js';
 import { nextStep } from './plan/steps.js';
 import { nodeCount, upGroups, type View, zoneOf } from './plan/view.js';
@@ -80,6 +81,8 @@ export interface GroupsDocument {
   readonly groups: readonly GroupDocument[];
   /** By name. Earlier releases leave this out. */
   readonly zones?: readonly ZoneDocument[];
+  /** Earlier releases leave this out. */
+  readonly fullDatabases?: readonly FullDatabase[];
   /** Groups are getting or exchanging nodes. */
   readonly isSeating: boolean;
   /** Bins are on their way to one group, because there are no more nodes than copies. */
@@ -117,6 +120,7 @@ export function groupsDocument({ map, own, gossip, view, doubt, isDiskless }: Gr
     group: own,
     groups: documents,
     zones: zoneDocuments(documents, isDiskless, map.replicas),
+    fullDatabases: fullDatabasesOf(view),
     isSeating: isSeating(view) || upGroups(view).some((group) => nextStep(view, group) !== undefined),
     isGathering: gatheringOf(view) !== undefined,
     doubt,

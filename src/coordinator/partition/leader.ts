@@ -92,6 +92,7 @@ export class Leader {
       isExporting: state.outgoing !== undefined,
       isImporting: state.incoming !== undefined,
       maxBytes: config.current.maxmemory,
+      fill: Number((data.liveBytes() / config.memoryBudget).toFixed(2)),
       evicts: data.evicts(),
       knowsGuests: status.level >= GUESTS_LEVEL,
       level: status.level,

@@ -66,6 +66,11 @@ export const Partitioning = z
       .readonly()
       .optional()
       .openapi({ description: "The nodes' zones, each with the groups that its loss would stop." }),
+    fullDatabases: z
+      .array(z.object({ database: z.number(), group: z.string(), remedy: z.string() }))
+      .readonly()
+      .optional()
+      .openapi({ description: 'Databases other than 0 that fill their group while other groups have room.' }),
     isGathering: z.boolean().openapi({ description: 'All bins are on their way to one group.' }),
     doubt: z.string().openapi({ description: "Why this node's picture may be an old one, or empty." }),
     isSeating: z.boolean().openapi({ description: 'Groups are getting or exchanging nodes.' }),

@@ -2,6 +2,7 @@
 import { evictsAnywhere } from '../../config/index.js';
 import { memoryByDatabase } from '../../coordinator/handlers/info/databases.js';
 import type { InfoParts } from '../../coordinator/handlers/info/index.js';
+import { fullDatabasesOf } from '../../coordinator/partition/plan/full-databases.js';
 import { statusOf } from '../health.js';
 import type { Finding } from './incidents.js';
 import { errorsBetween, increase, type Reading } from './reading.js';
@@ -42,7 +43,7 @@ export function findStates(server: InfoParts, point: Point): Finding[] {
   const absences = [...findAbsences(server)];
   // Every start has some of these, and should not be remembered as an incident.
   const isStarting = absences.length !== 0 && server.elapsed() - server.since < START_MS;
-  return [...(isStarting ? [STARTING] : absences), ...findFaults(server, point)];
+  return [...(isStarting ? [STARTING] : absences), ...findFaults(server, point), ...findFullDatabases(server)];
 }
 
 function* findAbsences(server: InfoParts): Generator<Finding> {
@@ -105,6 +106,16 @@ function* findFaults(server: InfoParts, { figures }: Point): Generator<Finding> 
   const { mismatch = '', error = '' } = cluster.status?.snapshots ?? {};
   if (mismatch !== '') yield bad('Replicas differ', `${mismatch}. See the server log.`);
   if (error !== '') yield warning('The log cannot be compacted', `It keeps growing. Check the disk: ${error}`);
+}
+
+function findFullDatabases({ groups }: InfoParts): Finding[] {
+  const view = groups.view();
+  return (view === undefined ? [] : fullDatabasesOf(view)).map(({ database, group, remedy }) =>
+    warning(
+      `Database ${database} fills its group`,
+      `Group ${group} runs out of memory while others have room: ${remedy}.`,
+    ),
+  );
 }
 
 function* findUnreachable({ cluster, groups }: InfoParts): Generator<Finding> {

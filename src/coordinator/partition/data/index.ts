@@ -88,6 +88,7 @@ export function makeBinData(parts: DataParts & Pick<TrackingParts & Environment,
     },
     purge: (bins, token) => purge(parts, loader, bins, token),
     evicts: () => evictsMost(parts),
+    liveBytes: () => ports.reduce((sum, { engine }) => sum + engine.exports.liveBytes(), 0),
     sizes: () => census.sizes(),
   };
 }

@@ -1,6 +1,7 @@
 /** How nodes come and go, and bins follow them (docs/operate/scaling.md). partition/plan decides; this folder acts. */
 import { setTimeout as after } from 'node:timers/promises';
 import { ZONES_LEVEL } from '../../../config/commands/levels.js';
+import { fullDatabasesOf } from '../plan/full-databases.js';
 import { coordinatorOf, type View } from '../plan/view.js';
 import { type ClusterMap, type GroupId, liveGroups, nextGeneration } from '../protocol/map.js';
 import { Balancing } from './balancing.js';
@@ -14,6 +15,8 @@ import { Upkeep } from './upkeep.js';
 const REVIEW_MS = 500;
 /** The time in which a node notices that it is being drained (lifecycle/place/watch.ts). */
 const DISMISS_MS = 600;
+/** A database that fills its group again within this time gets no further warning. */
+const RELIEVED_MS = 3_600_000;
 
 export class Membership {
   /** The answer to GROUP JOIN while this node has no place itself. */
@@ -33,6 +36,8 @@ export class Membership {
   readonly #admission: Admission;
   readonly #upkeep: Upkeep;
   readonly #balancing: Balancing;
+  /** By database, when it last filled this group. */
+  readonly #fullAt = new Map<number, number>();
   #reviewAt = 0;
 
   constructor(parts: MembershipParts, own: OwnGroup) {
@@ -55,6 +60,16 @@ export class Membership {
     this.#upkeep.review(view);
     this.#balancing.review(view);
     this.#dropRetired(view);
+    this.#warnOfFullDatabase(view, now);
+  }
+
+  #warnOfFullDatabase(view: View, now: number): void {
+    const full = fullDatabasesOf(view).find(({ group }) => group === this.#own.state?.id);
+    if (full === undefined) return;
+    const { database, group, remedy: action } = full;
+    if (now - (this.#fullAt.get(database) ?? Number.NEGATIVE_INFINITY) > RELIEVED_MS)
+      this.#parts.log.warning(`Database ${database} fills its group while other groups have room`, { group, action });
+    this.#fullAt.set(database, now);
   }
 
   /** The new map reaches the log and the other nodes like any that was heard of. */

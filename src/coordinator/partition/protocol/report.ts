@@ -49,6 +49,8 @@ export interface GroupReport {
   readonly isImporting: boolean;
   /** The leader's `maxmemory`; 0 for no limit. */
   readonly maxBytes: number;
+  /** The part of its memory limit that it uses. The bins' bytes lag, and lack the index. Earlier releases leave this out. */
+  readonly fill?: number;
   /** Whether it evicts to make room. Earlier releases leave this out. */
   readonly evicts?: boolean;
   /** Whether its feature level allows guests. Earlier releases leave this out. */

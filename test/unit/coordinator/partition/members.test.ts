@@ -1,12 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { Balancer } from '../../../../src/coordinator/partition/plan/balancer.js';
 import { drainRefusal, evacuationOf, gatheringOf } from '../../../../src/coordinator/partition/plan/drain.js';
+import { fullDatabasesOf } from '../../../../src/coordinator/partition/plan/full-databases.js';
 import { memoryLimitOf } from '../../../../src/coordinator/partition/plan/memory.js';
 import { groupToJoin } from '../../../../src/coordinator/partition/plan/seats.js';
 import { nextStep } from '../../../../src/coordinator/partition/plan/steps.js';
 import { Transits } from '../../../../src/coordinator/partition/plan/transits.js';
 import { type Policy, type View, viewOf } from '../../../../src/coordinator/partition/plan/view.js';
 import {
+  binOf,
   type ClusterMap,
   findGroup,
   firstMap,
@@ -141,6 +143,35 @@ describe('with replicas all', () => {
     });
     expect(drainRefusal(inZones('xxyyz'), 'a')).toContain('too few zones');
     expect(drainRefusal(inZones('xxwyz'), 'a')).toBeUndefined();
+  });
+});
+
+describe('a database that fills its group', () => {
+  const THREE = ['*a', '*b', '*c'];
+
+  // `share` is the percentage of the first group's bytes that are in database 2.
+  it.each([
+    ['beside empty groups', THREE, [1, 0, 0], 100, [2]],
+    ['just before it is full', THREE, [0.9, 0.5, 0.6], 60, [2]],
+    ['with guests', FOUR, [1, 0.1, 0.1, 0.1], 90, [2]],
+    ['while it has room', THREE, [0.8, 0, 0], 100, []],
+    ['in an evenly full cache', THREE, [1, 1, 0.9], 60, []],
+    ['if it is small', THREE, [1, 0, 0], 10, []],
+    ['in the only group', ['*abc'], [1], 100, []],
+    ['after the keys have gathered', ['*aBC', 'bCA', 'cAB'], [1, 0, 0], 100, []],
+    ['beside groups that are down or do not tell', ['*a', '_*b', '*c'], [1], 100, []],
+  ])('%s', (_, members, fills, share, named) => {
+    const view = cluster(members === THREE ? 1 : 3, members);
+    const loads = [
+      { bin: 0, keys: 1, bytes: 100 - share, requests: 0 },
+      { bin: binOf(2, 0), keys: 1, bytes: share, requests: 0 },
+    ];
+    const groups = view.groups.map((group, i) => {
+      const [fill, bins] = [fills[i], i === 0 ? loads : []];
+      if (fill === undefined) return group;
+      return { ...group, bins: bins.map(({ bin }) => bin), report: { ...(group.report as GroupReport), fill, bins } };
+    });
+    expect(fullDatabasesOf({ ...view, groups }).map(({ database }) => database)).toEqual(named);
   });
 });
 
