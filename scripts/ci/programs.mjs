@@ -10,6 +10,9 @@ export const PEERS_BIN = fileURLToPath(new URL('../../.cache/peers/bin', import.
 /** Where `npm run test:wine` installs Node.js for Windows. */
 export const WINDOWS_NODE = fileURLToPath(new URL('../../.cache/wine/node/node.exe', import.meta.url));
 
+/** Where `npm run sites` unpacks MediaWiki. */
+export const MEDIAWIKI = fileURLToPath(new URL('../../.cache/mediawiki', import.meta.url));
+
 /** By program. */
 const DEBIAN_PACKAGES = {
   chromium: 'chromium',
