@@ -11,7 +11,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { AREAS, CONNECTIONS, GATE } from '../test/tiers.mjs';
+import { AREAS, CONNECTIONS, GATE, SITES } from '../test/tiers.mjs';
 import { filesToRepeat, judge, readReport } from './ci/outcome.mjs';
 import { missingDebianPackages, PEERS_BIN } from './ci/programs.mjs';
 import { runInGroup } from './ci/run.mjs';
@@ -115,6 +115,8 @@ async function gate() {
 async function secondTier() {
   const files = [...new Set(areas.length === 0 ? Object.keys(AREAS) : areas)].flatMap((area) => AREAS[area]);
   const failedSteps = await prepare();
+  // Afterwards, because only one apt-get can run at a time.
+  if (SITES.some((file) => files.includes(file))) failedSteps.push(...(await runSteps(['npm', 'run', 'sites'])));
   const runAll = async (script, some) => conclude(script, some, some.length === 0 ? [] : [await test(script, some)]);
   const plain = await runAll('test', files);
   const threaded = await runAll(

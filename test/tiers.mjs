@@ -110,6 +110,9 @@ export const CONNECTIONS = [
   ...filesIn('integration', 'memcached/clients tls/redis tls/settings tls/rejected-clients groups/tls'),
 ];
 
+/** For these, the second tier first runs `npm run sites`. */
+export const SITES = allIn('ecosystem/sites');
+
 /** The parts of the second tier. */
 export const AREAS = {
   units: allIn('unit', 'golden'),
@@ -131,6 +134,7 @@ export const LONGEST = [
   ...filesIn('integration', 'tour cluster/formation'),
   ...filesIn('simulation', 'scripts/scripts diskless/diskless'),
   ...filesIn('ecosystem', 'next'),
+  ...SITES,
   ...filesIn('fuzz', 'modes/modes modes/pushes/pushes restarts/restarts search/search'),
   ...filesIn('integration', 'adapters/invalidation full-server log-memory runtimes spare-memory'),
   ...filesIn(

@@ -37,6 +37,8 @@ export class ClusterNode {
   env: Readonly<Record<string, string>> = {};
   /** The entry point of another build, for later starts. */
   main = ClusterNode.defaultMain;
+  /** The words before the options, such as `cache`, for later starts. */
+  command: readonly string[] = [];
   #args: readonly string[] = [];
   #process: ServerProcess | undefined;
   #isStopped = false;
@@ -87,13 +89,13 @@ export class ClusterNode {
   start(): void {
     if (this.isRunning) throw new Error(`node ${this.id} is running`);
     this.#earlier = this.output;
-    this.#process = new ServerProcess(this.#args, this.env, undefined, this.main);
+    this.#process = new ServerProcess([...this.command, ...this.#args], this.env, undefined, this.main);
     this.#isStopped = false;
   }
 
   /** Starts a second process with some options overridden. The caller must kill it. */
   startAnother(options: Options): ServerProcess {
-    return new ServerProcess([...this.#args, ...argumentsOf(options)], this.env);
+    return new ServerProcess([...this.command, ...this.#args, ...argumentsOf(options)], this.env);
   }
 
   ready(): Promise<void> {
