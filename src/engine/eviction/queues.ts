@@ -145,14 +145,19 @@ function carriedAccesses(item: usize, flags: u32): u32 {
   return countsOnlyChanges(item) ? 0 : flags & COUNT_MASK;
 }
 
-function enqueue(item: usize, queueBit: u32, accesses: u32, weight: u32): void {
+/**
+ * `isAged`: an entry has just matched the item. In a queue that has grown, further stale ones with that tag may follow
+ * (fifo.ts), and would use up its accesses at once. So it gets another tag.
+ */
+function enqueue(item: usize, queueBit: u32, accesses: u32, weight: u32, isAged: bool = false): void {
   const s = state();
   const pool = poolOf(item);
   const isClock = (pool.policy & POLICY_BY_MODIFICATION) != 0;
   if (isClock) queueBit = MAIN;
   const queue = queueFor(pool, queueBit != 0, weight);
   trim(queue);
-  const tag = nextTag(queue);
+  let tag = nextTag(queue);
+  if (isAged && tag == (flagsOf(item) & TAG_MASK) >> TAG_SHIFT) tag = (tag - 1) & 7;
   if (!push(queue, <u32>item | tag)) return;
   setFlags(item, (flagsOf(item) & ~QUEUE_BITS) | QUEUED | s.era | queueBit | accesses | (tag << TAG_SHIFT));
   queue.live++;
@@ -287,7 +292,7 @@ function examine(pool: Pool, queue: Fifo): usize {
   if (accesses == 0) return item;
   // A new key's uses may be one burst. Where keys soon go out of use, further rounds would mostly be those of dead ones.
   const isLasting = isMain && !favoursNewKeys(pool);
-  enqueue(item, MAIN, isLasting ? accesses - COUNT_ONE : accesses == COUNT_MASK ? COUNT_ONE : 0, weight);
+  enqueue(item, MAIN, isLasting ? accesses - COUNT_ONE : accesses == COUNT_MASK ? COUNT_ONE : 0, weight, isMain);
   return 0;
 }
 

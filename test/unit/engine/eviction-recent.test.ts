@@ -134,3 +134,24 @@ it('a change between LRU and LFU keeps the keys of the main queue', async () => 
   expect(await deadKeys(stack)).toBeGreaterThan(80 * STEP);
   checkQueues(stack);
 });
+
+it('a hot key outlasts the entries that it has left in a queue that has since grown', async () => {
+  const stack = new Stack({ maxmemory: 16 * MIB, maxmemoryPolicy: 'allkeys-lfu' });
+  const value = VALUE.slice(0, 800);
+  const hot = names('hot:', 20);
+  await write(stack, hot, value);
+  let lost = 0;
+  for (let step = 0; step < 450; step++) {
+    const others = names(`other:${step}:`, STEP);
+    await write(stack, others, value);
+    if (step >= 150) await missesOf(stack, others);
+    lost += await missesOf(stack, hot);
+    // Each write leaves an entry, and the key returns to the same block.
+    const rewrites = Array.from({ length: 8 }, (_, i) =>
+      set(hot[step % hot.length] as string, value.slice(i % 2 ? 0 : 200)),
+    );
+    await stack.askAll(...rewrites);
+  }
+  expect(lost).toBe(0);
+  checkQueues(stack);
+});
