@@ -1,5 +1,6 @@
 /** What a node without a disk does before its shutdown (shutdown.ts). It serves its clients meanwhile. */
-import { setTimeout as after } from 'node:timers/promises';
+import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
+import type { Client } from '../../acceptor/clients/client.js';
 import { monotonic } from '../../base/system/clocks.js';
 import type { ServerParts } from '../wiring/index.js';
 
@@ -7,8 +8,12 @@ import type { ServerParts } from '../wiring/index.js';
 const HAND_OVER_PART = 0.8;
 const FORWARDED_PART = 0.85;
 const POLL_MS = 20;
+/** The time for clients that are at work, and the longest pause after which one counts as idle. */
+const RELEASE_MS = 2000;
+const IDLE_MS = 100;
 
-export async function leaveRoster({ groups, routing, pause }: ServerParts, limitMs: number): Promise<void> {
+export async function leaveRoster(server: ServerParts, limitMs: number): Promise<void> {
+  const { groups, routing, pause } = server;
   const until = monotonic() + FORWARDED_PART * limitMs;
   const round = (): Promise<void> => after(groups.links.times.roundMs, undefined, { ref: false });
   pause.end();
@@ -18,7 +23,33 @@ export async function leaveRoster({ groups, routing, pause }: ServerParts, limit
   if (keys !== undefined) {
     // Other nodes have sent requests until they heard of the last move, and may still be connecting for some.
     const quietAt = monotonic() + groups.links.times.roundMs;
+    await releaseClients(server, Math.min(RELEASE_MS, until - monotonic()));
     while ((monotonic() < quietAt || routing.incoming.areBusy) && monotonic() < until) await after(POLL_MS);
   }
   await announced;
+}
+
+/**
+ * A request fails if its connection closes under it, whereas most clients replace one that has closed while it was idle. So
+ * the clients that are at work have half of `ms` to finish their pages. Then each is closed in a pause, of ever less length.
+ */
+async function releaseClients({ clients, elapsed }: ServerParts, ms: number): Promise<void> {
+  const isRemote = ({ connection, isLink, lastLocal }: Client): boolean =>
+    !isLink && connection.socket.inProcess !== true && lastLocal?.name !== 'shutdown';
+  const isAtWork = (client: Client): boolean => isRemote(client) && elapsed() - client.connection.lastActive < ms / 2;
+  const end = monotonic() + ms;
+  const pauses = new Map<Client, { readonly lastRead: number; readonly since: number }>();
+  for (let now = monotonic(); now < end && [...clients].some(isAtWork); now = monotonic()) {
+    const part = (end - now) / (ms / 2);
+    for (const client of part < 1 ? [...clients].filter(isRemote) : []) {
+      const { lastRead, isBusy, isInCommand, staged, queue } = client.connection;
+      const pause = pauses.get(client);
+      if (isBusy || isInCommand || staged !== 0 || queue !== undefined) pauses.delete(client);
+      else if (pause?.lastRead !== lastRead) pauses.set(client, { lastRead, since: now });
+      else if (now - pause.since >= IDLE_MS * part ** 2) clients.close(client);
+    }
+    // Timers run before the sockets are read, and would miss a request that has arrived.
+    await after(1);
+    await nextTurn();
+  }
 }

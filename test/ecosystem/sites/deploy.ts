@@ -100,8 +100,8 @@ class Deploy {
 
   async restart(node: ClusterNode): Promise<void> {
     this.serving = this.#cluster.others(node);
-    // As docs/guide/sites.md advises. A node that exits closes busy connections too, so with /readyz alone a page fails
-    // if it takes longer than the hand-over. Connections that a site keeps stay on the node to its end.
+    // As docs/guide/sites.md advises. With /readyz alone, a page fails on a machine so slow that it outlasts the
+    // hand-over by a second. Connections that a site keeps stay on the node to its end.
     this.listed = this.serving;
     await this.round();
     this.#hits.clear();

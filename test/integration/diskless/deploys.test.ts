@@ -38,6 +38,21 @@ async function addHot(node: ClusterNode): Promise<void> {
   for (let i = 0; i < 3; i++) await distinctAt(node);
 }
 
+it('a node that has handed over goes on serving a client that is at work', LONG, async () => {
+  const [node] = (await startCluster(3, 1, PATIENT)).nodes as Three;
+  const client = await open(node);
+  let count = Number(await client.call('INCR', 'count'));
+  const signalledAt = performance.now();
+  const stopped = node.terminate();
+  for (;;) {
+    const reply = await client.call('INCR', 'count').catch(() => undefined);
+    if (reply === undefined) break;
+    expect(reply).toBe(++count);
+  }
+  expect(performance.now() - signalledAt).toBeGreaterThan(800);
+  await stopped;
+});
+
 it('a rolling restart fails no request, and loses no write', LONG, async () => {
   const cluster = await startCluster(3, 1, { ...PATIENT, shards: 2 });
   let count = 0;
