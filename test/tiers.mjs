@@ -80,6 +80,7 @@ export const GATE = [
   ...allIn('simulation', 'released'),
   // The commands against their models and against Redis, their order, and pushes
   ...filesIn('fuzz', 'fuzz blocking/blocking scripts/scripts tags/tags order/order redis/redis modes/pushes/pushes'),
+  ...filesIn('fuzz', 'split/split'),
   // What a full cache keeps
   ...filesIn('unit/engine', 'eviction-recent hash/compression'),
   // The features of one server
@@ -93,7 +94,8 @@ export const GATE = [
   ...filesIn('ecosystem', 'next-handlers programs'),
   // The features of clusters
   ...filesIn('integration/cluster', 'atomic-reads eviction sentinel secret registers snapshots'),
-  ...filesIn('integration/groups', 'growing pipelines read-leases tls zones'),
+  ...filesIn('integration/groups', 'growing misses pipelines read-leases split tls zones'),
+  ...filesIn('integration/diskless', 'overlap'),
   // Faults of one server: a slow reader, a lost client, a crashed thread, a signal, damaged files, too few descriptors
   ...filesIn('integration', 'backpressure disconnect crash stop snapshots/damaged-snapshots open-files'),
   // kill -9, a full disk, and a wrong clock
@@ -135,7 +137,7 @@ export const LONGEST = [
   ...filesIn('simulation', 'scripts/scripts diskless/diskless'),
   ...filesIn('ecosystem', 'next'),
   ...SITES,
-  ...filesIn('fuzz', 'modes/modes modes/pushes/pushes restarts/restarts search/search'),
+  ...filesIn('fuzz', 'modes/modes modes/pushes/pushes restarts/restarts search/search split/split'),
   ...filesIn('integration', 'adapters/invalidation full-server log-memory runtimes spare-memory'),
   ...filesIn(
     'integration',

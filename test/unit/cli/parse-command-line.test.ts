@@ -218,7 +218,11 @@ describe('cache', () => {
 
   it('gives way to any option', () => {
     const args = ['cache', ...JOIN, '--replicas', '3', '--cluster-storage', 'disk'];
-    const environment = { RINGSHARD_MAXMEMORY_POLICY: 'noeviction' };
+    const environment = {
+      RINGSHARD_MAXMEMORY_POLICY: 'noeviction',
+      RINGSHARD_CLUSTER_CROSS_SLOT: 'refuse',
+      RINGSHARD_CLUSTER_MISS_WHEN_DOWN: 'no',
+    };
     expect(config(args, environment)).toEqual(config(['serve', ...args.slice(1)]));
   });
 

@@ -1,0 +1,140 @@
+/** What `cluster-cross-slot` does beyond giving one server's replies, which test/fuzz/split checks. */
+import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import type { ClusterNode } from '../../support/cluster/node.js';
+import { infoField } from '../../support/diskless.js';
+import { ask, Groups, tagIn } from '../../support/groups.js';
+import { plain, type RawClient, request, type Word } from '../../support/raw-client.js';
+import { waitFor } from '../../support/wait.js';
+
+const [NEAR, FAR, ALSO_NEAR] = [0, 1, 2].map(tagIn) as [string, string, string];
+const INCR_ALL = "for _, key in ipairs(ARGV) do redis.pcall('INCR', key) end return 'done'";
+const PART_WAY = /^-UNKNOWNOUTCOME the \w+ was split and has failed part-way/;
+let groups: Groups;
+let asked: ClusterNode;
+let owner: ClusterNode;
+
+beforeAll(async () => {
+  groups = await Groups.start(2, { options: { 'cluster-write-timeout': 60_000, 'cluster-tick': 500 } });
+  [asked, owner] = [await groups.leader(0), await groups.leader(1)];
+}, 120_000);
+afterAll(() => groups.end());
+
+const setMode = (mode: string) =>
+  Promise.all(groups.nodes.map((node) => ask(node, 'CONFIG', 'SET', 'cluster-cross-slot', mode)));
+const counter = async (name: string) => Number(await infoField(asked, 'cluster', `cluster_${name}`));
+const transaction = (...commands: Word[][]): Word[][] => [['MULTI'], ...commands, ['EXEC']];
+
+beforeEach(async () => {
+  await setMode('split');
+  await ask(asked, 'FLUSHALL');
+});
+
+async function open(): Promise<RawClient> {
+  const client = await asked.open();
+  onTestFinished(() => client.close());
+  return client;
+}
+
+/** Resolves to the last reply. */
+async function pipe(client: RawClient, requests: Word[][]): Promise<unknown> {
+  client.send(Buffer.concat(requests.map((words) => request(...words))));
+  return plain((await client.replies(requests.length)).at(-1));
+}
+
+it('with refuse, names the option once for each kind, and counts only plain clients', async () => {
+  await setMode('refuse');
+  const [client, aware] = [await open(), await open()];
+  await aware.call('READWRITE');
+  for (const one of [aware, client, client]) {
+    expect(await pipe(one, transaction(['INCR', NEAR], ['INCR', ALSO_NEAR]))).toMatch(/^-CROSSSLOT/);
+    expect(await one.call('EVAL', "return redis.call('KEYS', '*')", 0)).toEqual([]);
+  }
+  expect([await counter('cross_slot_refusals'), await counter('partial_scripts')]).toEqual([2, 2]);
+  await waitFor(() => asked.output.includes('only one group'));
+  expect(asked.output.match(/cluster-cross-slot split/g)).toHaveLength(2);
+});
+
+it('refuses what would not mean the same when split, and changes nothing', async () => {
+  for (const requests of [
+    [['WATCH', NEAR, FAR]],
+    [['RENAME', NEAR, FAR]],
+    [['WATCH', FAR], ...transaction(['INCR', FAR], ['INCR', NEAR])],
+    ...[NEAR, FAR].map((key) => [['WATCH', key], ...transaction(['INCR', key], ['EVAL', INCR_ALL, 1, key, ALSO_NEAR])]),
+    transaction(['INCR', FAR], ['RENAME', NEAR, FAR]),
+    [['EVAL', "return redis.pcall('RENAME', ARGV[1], ARGV[2])", 0, NEAR, FAR]],
+    [['READWRITE'], ...transaction(['INCR', NEAR], ['INCR', ALSO_NEAR])],
+  ])
+    expect(await pipe(await open(), requests), `${requests}`).toMatch(/^-(CROSSSLOT|EXECABORT)/);
+  expect(await ask(asked, 'DBSIZE')).toBe(0);
+});
+
+it.each([NEAR, FAR])('does not split a script whose undeclared keys are all in the slot of %s', async (tag) => {
+  const client = await open();
+  const before = await counter('cross_slot_splits');
+  const script = ['EVAL', INCR_ALL, 0, `${tag}a`, `${tag}b`];
+  await pipe(client, [script, ['EVAL', INCR_ALL, 1, tag, `${tag}a`], ...transaction(script, script)]);
+  expect(await client.call('MGET', `${tag}a`, `${tag}b`)).toEqual(['4', '3']);
+  await pipe(client, [
+    ['SELECT', tag === NEAR ? 1 : 2],
+    ['EVAL', INCR_ALL, 0, NEAR, FAR],
+  ]);
+  expect(await client.call('EVAL', "return #redis.call('KEYS', '*')", 0)).toBe(2);
+  expect(await counter('cross_slot_splits')).toBe(before);
+});
+
+it('lets no command take effect before the one in front of it', async () => {
+  const client = await open();
+  await client.call('GET', FAR);
+  onTestFinished(() => owner.resume());
+  owner.stop();
+  const reply = pipe(client, transaction(['SET', NEAR, 1], ['SET', FAR, 1], ['SET', ALSO_NEAR, 1]));
+  await waitFor(async () => (await ask(asked, 'GET', NEAR)) === '1');
+  expect(await ask(asked, 'GET', ALSO_NEAR)).toBeNull();
+  owner.resume();
+  expect(await reply).toEqual(['OK', 'OK', 'OK']);
+});
+
+it("applies the user's rules to each call", async () => {
+  await ask(asked, 'ACL', 'SETUSER', 'site', 'on', 'nopass', '+@all', '~*:own');
+  const client = await open();
+  await client.call('AUTH', 'site', 'any');
+  const keys = [`${NEAR}:own`, `${FAR}:own`, `${NEAR}:other`, `${FAR}:other`];
+  await client.call('EVAL', INCR_ALL, 0, ...keys);
+  await pipe(client, [['MULTI'], ...keys.slice(0, 2).map((key) => ['INCR', key])]);
+  await ask(asked, 'ACL', 'SETUSER', 'site', '-incr');
+  expect(await client.call('EXEC')).toMatch(/^-EXECABORT.*NOPERM/);
+  expect(await ask(asked, 'MGET', ...keys)).toEqual(['1', '1', null, null]);
+});
+
+it('serves others beside an endless split script, until SCRIPT KILL ends it', async () => {
+  await ask(asked, 'CONFIG', 'SET', 'busy-reply-threshold', '1');
+  onTestFinished(async () => void (await ask(asked, 'CONFIG', 'SET', 'busy-reply-threshold', '5000')));
+  const reply = (await open()).call('EVAL', "redis.call('INCR', KEYS[2]) while true do end", 2, NEAR, FAR);
+  await waitFor(async () => (await ask(asked, 'GET', FAR)) === '1');
+  expect(await (await open()).call('EVAL', INCR_ALL, 0, NEAR, FAR)).toBe('done');
+  await ask(asked, 'SCRIPT', 'KILL');
+  expect(await reply).toMatch(PART_WAY);
+});
+
+it('runs a batch of any size, and finishes what a client leaves behind', async () => {
+  const keys = Array.from({ length: 20_000 }, (_, i) => `key:${i}`);
+  const client = await open();
+  expect(await pipe(client, transaction(...keys.map((key, i) => ['INCRBY', key, i])))).toEqual([...keys.keys()]);
+  client.send(request('EVAL', INCR_ALL, 0, ...keys.slice(0, 300)));
+  await waitFor(async () => (await ask(asked, 'GET', 'key:0')) === '1');
+  client.close();
+  await waitFor(async () => (await ask(asked, 'GET', 'key:299')) === '300');
+  await waitFor(async () => !String(await ask(asked, 'CLIENT', 'LIST')).includes('name=split'));
+});
+
+it('says so if it fails part-way, even under pcall, and runs nothing twice or afterwards', async () => {
+  await ask(asked, 'CONFIG', 'SET', 'cluster-miss-when-down', 'yes');
+  await owner.kill();
+  const client = await open();
+  expect(await client.call('GET', FAR)).toBeNull();
+  expect(await pipe(client, transaction(['GET', FAR], ['INCR', NEAR]))).toMatch(/^-CLUSTERDOWN/);
+  expect(await client.call('EVAL', "return redis.pcall('GET', KEYS[2])", 2, NEAR, FAR)).toMatch(/^-CLUSTERDOWN/);
+  expect(await pipe(client, transaction(['INCR', NEAR], ['INCR', FAR], ['INCR', ALSO_NEAR]))).toMatch(PART_WAY);
+  expect(await client.call('EVAL', INCR_ALL, 0, NEAR, FAR, ALSO_NEAR)).toMatch(PART_WAY);
+  expect(await client.call('MGET', NEAR, ALSO_NEAR)).toEqual(['2', null]);
+});
