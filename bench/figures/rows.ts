@@ -157,6 +157,17 @@ export const DEPLOYS = [
   { id: 'deploy/full', title: 'full', size: 3 },
 ] as const;
 
+export const OVERLAP = { id: 'overlap', requests: 100, roundTripsMs: [0, 20] } as const;
+
+export const OVERLAP_ROWS = [
+  { id: 'del', label: 'DELs' },
+  { id: 'mget', label: 'MGETs of ten keys' },
+  { id: 'set', label: 'SETs of 40 kB' },
+  { id: 'invalidate', label: 'invalidations' },
+  { id: 'mixed', label: 'invalidations, each followed by a GET' },
+  { id: 'batch', label: 'split transactions of ten SETs' },
+] as const;
+
 export const DEPLOY_FIGURES = [
   { id: 'failed', label: 'failed requests', unit: 'count', better: 'less' },
   { id: 'longest', label: 'the longest wait', unit: 'ms' },

@@ -32,6 +32,8 @@ import {
   LARGEST_DATA,
   ONE_NODE_MODES,
   ONE_NODE_ROWS,
+  OVERLAP,
+  OVERLAP_ROWS,
   REPLICATED_ROWS,
   STORAGE_KINDS,
   STORAGE_RUNS,
@@ -277,6 +279,16 @@ synced if they are on disk ([method](methods.md#a-cache-on-three-nodes)).`,
     tableOf(
       ['a rolling restart with one copy', ...DEPLOYS.map(({ title }) => title)],
       DEPLOY_FIGURES.map(({ id, label }) => [label, ...DEPLOYS.map((deploy) => valueCell(run, `${deploy.id}/${id}`))]),
+    ),
+    tableOf(
+      [
+        `one copy: ${OVERLAP.requests} at once on a plain connection`,
+        ...OVERLAP.roundTripsMs.map((ms) => `round trips of ${ms} ms`),
+      ],
+      OVERLAP_ROWS.map(({ id, label }) => [
+        label,
+        ...OVERLAP.roundTripsMs.map((ms) => valueCell(run, `${OVERLAP.id}/${id}/${ms}`)),
+      ]),
     ),
   );
 }

@@ -1,7 +1,7 @@
 /** `npm run bench -- cluster --storage`: each kind of storage against Redis as it is run for that purpose. */
 import type { RedisPeer } from '../../../test/support/installed.js';
 import { soon, waitFor } from '../../../test/support/wait.js';
-import { DEPLOYS, STORAGE_KINDS, STORAGE_RUNS, type StorageKind, TAKEOVERS } from '../../figures/rows.js';
+import { DEPLOYS, OVERLAP, STORAGE_KINDS, STORAGE_RUNS, type StorageKind, TAKEOVERS } from '../../figures/rows.js';
 import { COLUMNS, OURS } from '../../support/contestants.js';
 import { countText } from '../../support/format.js';
 import { type LoadRun, lengthArgs, lengthText, lowerHelperThreads, runLoad } from '../../support/load.js';
@@ -20,6 +20,7 @@ import { LIMIT_MS } from '../partitioned/fleet.js';
 import { buildsOf } from '../run.js';
 import { startNodes, startOurs, startRedis } from './contestants.js';
 import { measureDeploy } from './deploy.js';
+import { measureOverlap } from './overlap.js';
 
 const PURPOSE = {
   name: `${COMMAND_LINE.name} --storage`,
@@ -51,6 +52,7 @@ export async function measureStorage(options: Options): Promise<void> {
     await metrics.attempt(takeover.id, () => measureTakeover(takeover, options, metrics));
   for (const deploy of DEPLOYS.filter(({ id }) => matchesFilter(cases, id)))
     await metrics.attempt(deploy.id, () => measureDeploy(deploy, options, metrics));
+  if (matchesFilter(cases, OVERLAP.id)) await metrics.attempt(OVERLAP.id, () => measureOverlap(options, metrics));
   const setup = `${countText(rate, 'lookup')} a second on 50 connections, with a maxmemory of ${limit} MiB on each node; ${countText(rounds, 'round')} of ${lengthText(options)}; all nodes, disks and load on one machine`;
   publish(PURPOSE, { setup, peers, metrics, columns: COLUMNS }, options);
 }
