@@ -50,6 +50,8 @@ spec:
             # The copies of each key. With 3, the loss of a pod costs no keys.
             - --replicas=1
             - --maxmemory-policy=allkeys-lfu
+            - --cluster-cross-slot=split
+            - --cluster-miss-when-down=yes
             # The service has all pods. The first three are named too, so that they count before they have addresses.
             - --join=ringshard-0.ringshard-nodes:6379,ringshard-1.ringshard-nodes:6379,ringshard-2.ringshard-nodes:6379,ringshard-nodes:6379
             - --node-id=$(POD_NAME)
