@@ -144,7 +144,7 @@ function divertMemcached(
     const send = () =>
       routing.singles.send(connection, {
         group,
-        requests: encodeMemcached(command, args),
+        chunks: encodeMemcached(command, args),
         writes: command.flags.has('write'),
       });
     if (isRefusal(command)) {

@@ -1,13 +1,16 @@
 /** A forwarded request that the acceptor awaits: one request, or several of which only the last reply matters. */
 
+import { type Answer, Pieces } from '../../../acceptor/clients/handler.js';
 import { RequestWriter, type Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
-import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { atOnce, type Steps } from '../../../acceptor/scheduling/slices.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { copyOf } from '../../../shards/wasm/copy.js';
+import type { GroupId } from '../protocol/map.js';
 import { type Forwarded, GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
 
 const WORDS_PER_STEP = 128;
+const MINUS = 0x2d;
 
 /** A reply as it was received, or why there is none. */
 export type Received = readonly Buffer[] | Failure;
@@ -105,4 +108,24 @@ export function* encodeRequests(requests: Iterable<Words>): Steps<Uint8Array[]> 
     chunks.push(...takeWritten());
   }
   return chunks;
+}
+
+export const begins = (reply: Received, text: string): boolean =>
+  !(reply instanceof Failure) && Buffer.concat(reply, text.length).toString('latin1') === text;
+
+export function errorOf(reply: Received): string | undefined {
+  if (reply instanceof Failure) return reply.text;
+  return reply[0]?.[0] === MINUS ? Buffer.concat(reply).toString('latin1', 1).trimEnd() : undefined;
+}
+
+export const answerOf = (reply: Received): Answer => (reply instanceof Failure ? reply : new Pieces(reply));
+
+/** An encoded command or transaction for one group. Only the last reply is kept. */
+export interface GroupRequest extends CallOptions {
+  readonly group: GroupId;
+  readonly chunks: readonly Uint8Array[];
+}
+
+export function groupRequest(group: GroupId, requests: readonly Words[], writes: boolean): GroupRequest {
+  return { group, chunks: atOnce(encodeRequests(requests)), writes, count: requests.length };
 }

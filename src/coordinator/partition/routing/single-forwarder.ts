@@ -24,7 +24,18 @@ import type { Command } from '../../../config/commands/table.js';
 import { Failure, type Value } from '../../../rings/messages/value.js';
 import { RELAY_LIBRARY } from '../links/dial.js';
 import type { GroupId } from '../protocol/map.js';
-import { Call, type CallOptions, encodeRequests, type Received, type Words } from './call.js';
+import {
+  answerOf,
+  begins,
+  Call,
+  type CallOptions,
+  encodeRequests,
+  errorOf,
+  type GroupRequest,
+  groupRequest,
+  type Received,
+  type Words,
+} from './call.js';
 import type { Relay } from './relay.js';
 import type { Relays } from './relays.js';
 import { holdAtLimit, noteReplies } from './send-window.js';
@@ -36,7 +47,6 @@ export const SHARED_MAX = 512 * 1024;
 const INVALIDATED_MAX = 1024;
 /** XREAD's and XREADGROUP's options are among their first arguments. */
 const OPTIONS_MAX = 64;
-const MINUS = 0x2d;
 export const SCRIPT_MAX = 1024 ** 2;
 /** A relay remembers far fewer scripts than the other node's cache holds. */
 const KNOWN_SCRIPTS_MAX = 64;
@@ -52,22 +62,12 @@ export type SingleParts = ForwardingParts & {
   readonly sourceOf: (text: string, isSha: boolean) => string | undefined;
 };
 
-export const begins = (reply: Received, text: string): boolean =>
-  !(reply instanceof Failure) && Buffer.concat(reply, text.length).toString('latin1') === text;
-
-export function errorOf(reply: Received): string | undefined {
-  if (reply instanceof Failure) return reply.text;
-  return reply[0]?.[0] === MINUS ? Buffer.concat(reply).toString('latin1', 1).trimEnd() : undefined;
-}
-
 const mayBlock = (command: Command, args: readonly Uint8Array[]): boolean =>
   command.flags.has('blocking') &&
   (command.group !== 'stream' || args.slice(0, OPTIONS_MAX).some((word) => isWord(word, 'block')));
 
 export const mayWrite = (command: Command): boolean =>
   command.flags.has('write') || (runsScript(command) && !command.flags.has('readonly'));
-
-export const answerOf = (reply: Received): Answer => (reply instanceof Failure ? reply : new Pieces(reply));
 
 const bytesOf = (chunks: readonly Uint8Array[]): number => chunks.reduce((sum, { length }) => sum + length, 0);
 
@@ -78,16 +78,6 @@ export const isShort = (args: readonly Uint8Array[]): boolean =>
 /** Whether the client has sent nothing after its `count` oldest unanswered requests, which may then be sent again. */
 export const isLone = (sender: Connection, count = 1): boolean =>
   sender.exchanges.length + sender.staged <= count && !sender.isInCommand;
-
-/** Encoded requests for one group. Only the last reply is kept. */
-export interface Parcel extends CallOptions {
-  readonly group: GroupId;
-  readonly requests: readonly Uint8Array[];
-}
-
-export function parcelOf(group: GroupId, requests: readonly Words[], writes: boolean): Parcel {
-  return { group, requests: atOnce(encodeRequests(requests)), writes, count: requests.length };
-}
 
 /** This node's group, and how to run its share of a request. */
 export interface Here {
@@ -141,24 +131,24 @@ export class SingleForwarder {
   }
 
   /**
-   * Sends parcels behind the client's earlier requests, calls `runHere` for this node's part, and resolves to all replies.
+   * Sends requests behind the client's earlier requests, calls `runHere` for this node's part, and resolves to all replies.
    * With `isLast`, the client's next request starts when this node is done. No wait may come between choosing the groups
    * and this call, because the routes could change.
    */
   async scatter<Own = undefined>(
     sender: Connection,
-    parcels: readonly Parcel[],
+    outgoing: readonly GroupRequest[],
     runHere?: () => Own | Promise<Own>,
     isLast = true,
   ): Promise<[Received[], Own]> {
     const { onProposed } = sender;
-    const replies = parcels.map((parcel) => {
-      const call = new Call(sender, parcel.requests, parcel);
-      this.relays.shared(parcel.group, sender).send(call);
+    const replies = outgoing.map((request) => {
+      const call = new Call(sender, request.chunks, request);
+      this.relays.shared(request.group, sender).send(call);
       return call.reply;
     });
     sender.forwarded++;
-    if (parcels.length !== 0) holdAtLimit(sender);
+    if (outgoing.length !== 0) holdAtLimit(sender);
     try {
       const own = runHere && (await runHere());
       if (isLast) onProposed?.(true);
@@ -211,15 +201,15 @@ export class SingleForwarder {
   }
 
   /** Sends one request, which the other node does not check against the user's rules. It overlaps unless it is long. */
-  async send(sender: Connection, parcel: Parcel): Promise<Received> {
-    if (bytesOf(parcel.requests) <= SHARED_MAX) return (await this.scatter(sender, [parcel]))[0][0] as Received;
+  async send(sender: Connection, request: GroupRequest): Promise<Received> {
+    if (bytesOf(request.chunks) <= SHARED_MAX) return (await this.scatter(sender, [request]))[0][0] as Received;
     await this.afterEarlier(sender);
-    return this.#sendAlone(sender, parcel);
+    return this.#sendAlone(sender, request);
   }
 
-  #sendAlone(sender: Connection, parcel: Parcel): Promise<Received> {
-    const call = new Call(sender, parcel.requests, parcel);
-    const { relay, end } = this.relays.exclusive(parcel.group, sender);
+  #sendAlone(sender: Connection, request: GroupRequest): Promise<Received> {
+    const call = new Call(sender, request.chunks, request);
+    const { relay, end } = this.relays.exclusive(request.group, sender);
     relay.send(call);
     return call.reply.finally(end);
   }
@@ -230,16 +220,16 @@ export class SingleForwarder {
     command: Command,
     args: readonly Uint8Array[],
   ): Promise<Received> {
-    const requests = await this.#server.slices.run(encodeRequests([[command.name, args]]));
+    const chunks = await this.#server.slices.run(encodeRequests([[command.name, args]]));
     await this.afterEarlier(sender);
-    return this.#sendAlone(sender, { group, requests, writes: mayWrite(command) });
+    return this.#sendAlone(sender, { group, chunks, writes: mayWrite(command) });
   }
 
   /** For a command that never waits, and uses no keys besides those that this node has checked. */
   async forwardShared(group: GroupId, client: Client, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
     const { connection } = client;
     const reply = await (isShort(args)
-      ? this.send(connection, parcelOf(group, [[command.name, args]], mayWrite(command)))
+      ? this.send(connection, groupRequest(group, [[command.name, args]], mayWrite(command)))
       : this.#sendLong(group, connection, command, args));
     this.forbidCaching(client, command, args);
     return answerOf(this.#orMiss(connection, command, args, reply));
@@ -328,11 +318,11 @@ export class SingleForwarder {
 
   async #scatterShares(sender: Connection, command: Command, shares: Share[], here: Here): Promise<Received[]> {
     const own = shares.find(({ group }) => group === here.group);
-    const parcels = shares
+    const outgoing = shares
       .filter((share) => share !== own)
-      .map(({ group, args }) => parcelOf(group, [[command.name, args]], mayWrite(command)));
-    if (own === undefined) return (await this.scatter(sender, parcels))[0];
-    const [replies, reply] = await this.scatter(sender, parcels, () => runShare(sender, () => here.run(own.args)));
+      .map(({ group, args }) => groupRequest(group, [[command.name, args]], mayWrite(command)));
+    if (own === undefined) return (await this.scatter(sender, outgoing))[0];
+    const [replies, reply] = await this.scatter(sender, outgoing, () => runShare(sender, () => here.run(own.args)));
     return replies.toSpliced(shares.indexOf(own), 0, reply);
   }
 

@@ -15,16 +15,10 @@ import { type Command, commandById } from '../../../config/commands/table.js';
 import { PLACE_CROSS } from '../../../engine/layout/routes.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { Claim } from '../../partition/protocol/map.js';
-import type { Received, Words } from '../../partition/routing/call.js';
+import { answerOf, errorOf, type Received, type Words } from '../../partition/routing/call.js';
 import { OwnConnection } from '../../partition/routing/own-connection.js';
 import { BEYOND_SLOT, IN_OTHER_BIN, STILL_MOVING } from '../../partition/routing/refusals.js';
-import {
-  answerOf,
-  errorOf,
-  type ForwardingParts,
-  mayWrite,
-  SCRIPT_MAX,
-} from '../../partition/routing/single-forwarder.js';
+import { type ForwardingParts, mayWrite, SCRIPT_MAX } from '../../partition/routing/single-forwarder.js';
 import { splitOf } from '../../partition/routing/split.js';
 import { measure } from '../../request/measure.js';
 import type { ClusterParts } from '../../topology/parts.js';
@@ -143,6 +137,8 @@ async function prepare({ server, client, command, args }: Context): Promise<Scri
 async function runSplit(context: Context): Promise<Answer> {
   const { server, client, connection } = context;
   connection.isDiverted = true;
+  // A pause must not wait for this script, whose calls wait for the pause.
+  connection.isInUnit = false;
   const run = await prepare(context);
   if (run instanceof Failure) return run;
   if (client.isKilled) return NO_REPLY;

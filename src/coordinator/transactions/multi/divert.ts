@@ -17,12 +17,12 @@ import { PLACE_AWAY, PLACE_CROSS, PLACE_REACHING, PLACE_SLOT } from '../../../en
 import { readFrame } from '../../../rings/messages/frames.js';
 import { Failure, Raw } from '../../../rings/messages/value.js';
 import type { GroupId } from '../../partition/protocol/map.js';
-import type { Words } from '../../partition/routing/call.js';
+import { answerOf, begins, groupRequest, type Words } from '../../partition/routing/call.js';
 import { BEYOND_SLOT } from '../../partition/routing/refusals.js';
 import type { ExclusiveRelay } from '../../partition/routing/relays.js';
 import { hasKeys, joinPlaces, type Request, routeOf } from '../../partition/routing/route-table.js';
 import type { Diversion, Plan } from '../../partition/routing/routing.js';
-import { answerOf, begins, mayWrite, parcelOf } from '../../partition/routing/single-forwarder.js';
+import { mayWrite } from '../../partition/routing/single-forwarder.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import { mayHaveLostRights } from './conditions.js';
 import { detachQueue, execAbort, nullReply } from './state.js';
@@ -202,7 +202,7 @@ async function execShared(server: Parts, client: Client, queue: CommandQueue, gr
   const requests = [...requestsOf(server, client, queue, how)];
   queue.free();
   detachQueue(server, client.connection);
-  return answerOf(await server.routing.singles.send(client.connection, parcelOf(group, requests, how.writes)));
+  return answerOf(await server.routing.singles.send(client.connection, groupRequest(group, requests, how.writes)));
 }
 
 function execPipelined(server: Parts, client: Client, queue: CommandQueue, group: GroupId): Promise<Answer> {

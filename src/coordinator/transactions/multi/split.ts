@@ -15,11 +15,11 @@ import { runsScript } from '../../../config/commands/queueing.js';
 import { NO_SLOT, slotOfRequest } from '../../../config/commands/request-slot.js';
 import { ROUTE_ELSEWHERE } from '../../../engine/layout/bins.js';
 import { Failure } from '../../../rings/messages/value.js';
-import type { Received, Words } from '../../partition/routing/call.js';
+import { errorOf, type GroupRequest, groupRequest, type Received, type Words } from '../../partition/routing/call.js';
 import { OwnConnection } from '../../partition/routing/own-connection.js';
 import { MAY_REACH } from '../../partition/routing/refusals.js';
 import { hasKeys } from '../../partition/routing/route-table.js';
-import { errorOf, mayWrite, type Parcel, parcelOf, SHARED_MAX } from '../../partition/routing/single-forwarder.js';
+import { mayWrite, SHARED_MAX } from '../../partition/routing/single-forwarder.js';
 import { encodeAnswer } from '../../request/measure.js';
 import { failedPartWay, isInterruption, mayFailPartly } from '../eval/split.js';
 import { runLocal } from './local-commands.js';
@@ -147,20 +147,23 @@ export class SplitTransaction<Parts extends TransactionParts> {
     const { table, singles } = server.routing;
     const { records } = server.acceptor;
     const database = records.database(connection);
-    const parcels: Parcel[] = [];
+    const outgoing: GroupRequest[] = [];
     const others: Words[][] = [];
     const places = parts.map((part) => {
       const route = part.isPlain ? table.routeOfSlot(database, part.slot) : 0;
       for (const { command, args } of part.commands) singles.forbidCaching(client, command, args);
       if (route < ROUTE_ELSEWHERE) return { isSent: false, at: others.push(requestsOf(part)) - 1 };
-      return { isSent: true, at: parcels.push(parcelOf(table.ownerOf(route), requestsOf(part), writes(part))) - 1 };
+      return {
+        isSent: true,
+        at: outgoing.push(groupRequest(table.ownerOf(route), requestsOf(part), writes(part))) - 1,
+      };
     });
     const runOthers = (): Received[] | Promise<Received[]> => {
       if (others.length === 0) return [];
       this.#own ??= new OwnConnection(server, client);
       return this.#own.ask(others, database, records.protocol(connection));
     };
-    const [sent, own] = await singles.scatter(connection, parcels, runOthers, isLast && !client.isSubscribed);
+    const [sent, own] = await singles.scatter(connection, outgoing, runOthers, isLast && !client.isSubscribed);
     return places.map(({ isSent, at }) => (isSent ? sent : own)[at] as Received);
   }
 

@@ -21,9 +21,9 @@ import { Failure, OK } from '../../../../rings/messages/value.js';
 import { cover, type Scope } from '../../../partition/everywhere/keyspace.js';
 import { coverageOf } from '../../../partition/everywhere/part.js';
 import type { GroupState } from '../../../partition/protocol/state.js';
-import type { Received } from '../../../partition/routing/call.js';
+import { errorOf, groupRequest, type Received } from '../../../partition/routing/call.js';
 import { isInvalidation } from '../../../partition/routing/route-table.js';
-import { errorOf, isLone, isShort, parcelOf, runShare } from '../../../partition/routing/single-forwarder.js';
+import { isLone, isShort, runShare } from '../../../partition/routing/single-forwarder.js';
 import { measure } from '../../../request/measure.js';
 import { RequestContext } from '../../../request/request-context.js';
 import type { ClusterParts } from '../../../topology/parts.js';
@@ -97,16 +97,16 @@ async function overlap(
   const { server, connection, command, args } = context;
   const { table, singles } = server.routing;
   const { commands } = connection;
-  const parcels = [...byRoute]
+  const outgoing = [...byRoute]
     .filter(([route]) => route !== ROUTE_HERE)
     .map(([route, bins]) =>
-      parcelOf(table.ownerOf(route), [['group|invalidate', [Buffer.from(bins), command.name, ...args]]], true),
+      groupRequest(table.ownerOf(route), [['group|invalidate', [Buffer.from(bins), command.name, ...args]]], true),
     );
   const own = byRoute.get(ROUTE_HERE);
-  const tags = parcels.length === 0 ? [] : args.map(nameOf);
+  const tags = outgoing.length === 0 ? [] : args.map(nameOf);
   countTags(connection, tags, 1);
   const [replies, reply = []] = await singles
-    .scatter(connection, parcels, own && (() => runHere(context, own)))
+    .scatter(connection, outgoing, own && (() => runHere(context, own)))
     .finally(() => countTags(connection, tags, -1));
   const error = [reply, ...replies].map(errorOf).find((text) => text !== undefined);
   if (error === undefined) return OK;
