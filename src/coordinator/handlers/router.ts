@@ -41,6 +41,7 @@ import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import { QuickPublish } from '../../acceptor/pubsub/quick-publish.js';
+import { OOM } from '../../acceptor/scheduling/gate.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { isRefusal } from '../../acceptor/stats/command-stats.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
@@ -375,8 +376,7 @@ export class CommandRouter<Parts extends RouterParts>
     const database = this.#server.acceptor.records.database(connection);
     const closed =
       moved === undefined ? gate.refusal(resolved.command, database, request, reason === LOCAL_QUEUED) : undefined;
-    // EXEC may find that the transaction is for another group, which is up.
-    const isUndecided = reason === LOCAL_QUEUED && closed === gate.downError && this.#server.groups.isPartitioned;
+    const isUndecided = reason === LOCAL_QUEUED && this.#isLeftToExec(connection, closed);
     const refused = closed === undefined || isUndecided ? moved : new Failure(closed);
     if (refused !== undefined) return reject(this.#server, connection, resolved.command, refused);
     const context = this.#context(connection, resolved);
@@ -394,6 +394,14 @@ export class CommandRouter<Parts extends RouterParts>
       this.#server.stats.noteRejected(resolved.command);
       return new Failure(refusal);
     });
+  }
+
+  /** EXEC may find that the transaction is for another group, which is up and has room. */
+  #isLeftToExec(connection: Connection, refusal: string | undefined): boolean {
+    const { gate, groups, routing, clients } = this.#server;
+    return refusal === OOM
+      ? routing.crossSlot.splits(clients.of(connection))
+      : refusal === gate.downError && groups.isPartitioned;
   }
 
   /**

@@ -69,3 +69,31 @@ it('keeps their order while the key moves to and fro', { timeout: 120_000 }, asy
   await Promise.all([move(), send()]);
   client.close();
 });
+
+it('keeps an invalidation in its place while a key moves, at every node', { timeout: 240_000 }, async () => {
+  const three = await Groups.start(3, { options: { 'cluster-write-timeout': 60_000, appendfsync: 'no' } });
+  onTestFinished(() => three.end());
+  let isMoving = true;
+  const move = async () => {
+    for (let i = 0; i < 16; i++) await three.move(i % 2, 1 - (i % 2), [0]);
+    isMoving = false;
+  };
+  const send = async (node: ClusterNode, tag: string) => {
+    const client = await node.open();
+    const keys = [0, 1, 3].map((bin) => tagIn(bin) + tag);
+    const store = keys.map((key) => ['CACHE.SET', key, 'v', 'TAGS', tag]);
+    const round = [
+      ...keys.map((key) => ['APPEND', key, 'x']),
+      ['CACHE.INVALIDATE', tag],
+      ['EXISTS', ...keys],
+      ...store,
+    ];
+    for (const words of store) await client.call(...words);
+    while (isMoving) {
+      client.send(Buffer.concat(round.map((words) => request(...words))));
+      expect((await client.replies(round.length)).map(plain)).toEqual([2, 2, 2, 'OK', 0, 'OK', 'OK', 'OK']);
+    }
+    client.close();
+  };
+  await Promise.all([move(), ...three.nodes.flatMap((node) => [1, 2, 3].map((n) => send(node, node.id + n)))]);
+});

@@ -106,6 +106,32 @@ it("applies the user's rules to each call", async () => {
   expect(await ask(asked, 'MGET', ...keys)).toEqual(['1', '1', null, null]);
 });
 
+it('holds transactions for other groups during a pause', async () => {
+  await ask(asked, 'CLIENT', 'PAUSE', '600000', 'WRITE');
+  const replies = [
+    pipe(await open(), transaction(['INCR', FAR])),
+    pipe(await open(), transaction(['INCR', FAR], ['GET', NEAR])),
+  ];
+  await waitFor(async () => (await infoField(asked, 'clients', 'blocked_clients')) === '2');
+  expect(await ask(asked, 'GET', FAR)).toBeNull();
+  await ask(asked, 'CLIENT', 'UNPAUSE');
+  await Promise.all(replies);
+  expect(await ask(asked, 'GET', FAR)).toBe('2');
+});
+
+it('refuses for lack of memory only what is for the full group', async () => {
+  const client = await open();
+  await client.call('SET', NEAR, 'x'.repeat(2 ** 21));
+  await ask(asked, 'CONFIG', 'SET', 'maxmemory', '1mb');
+  onTestFinished(async () => void (await ask(asked, 'CONFIG', 'SET', 'maxmemory', '256mb')));
+  await waitFor(async () => String(await client.call('INCR', ALSO_NEAR)).startsWith('-OOM'));
+  expect(await pipe(client, transaction(['INCR', FAR], ['INCR', tagIn(3)]))).toEqual([1, 1]);
+  await client.call('EVAL', INCR_ALL, 0, FAR, tagIn(3));
+  expect(await client.call('MGET', FAR, tagIn(3))).toEqual(['2', '2']);
+  expect(await pipe(client, transaction(['INCR', ALSO_NEAR]))).toMatch(/^-EXECABORT.*OOM/);
+  expect(await pipe(client, transaction(['INCR', FAR], ['INCR', ALSO_NEAR]))).toMatch(PART_WAY);
+});
+
 it('serves others beside an endless split script, until SCRIPT KILL ends it', async () => {
   await ask(asked, 'CONFIG', 'SET', 'busy-reply-threshold', '1');
   onTestFinished(async () => void (await ask(asked, 'CONFIG', 'SET', 'busy-reply-threshold', '5000')));

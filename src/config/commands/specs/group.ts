@@ -15,6 +15,7 @@ function subcommand(name: string, arity: number, syntax: string, summary: string
 // biome-ignore format: a table
 export const GROUP: CommandSpec = container('group', 'cluster', since, 'the groups of a partitioned cluster', [
   subcommand('accept', 5, 'source move:integer time:integer', 'Between nodes: takes over the bins of a move.'),
+  subcommand('answered', 4, 'connection:integer exchange:integer', "Between nodes: tells whether a client's requests have been answered.", ADMIN),
   subcommand('cancel', 3, 'move:integer', "Cancels this group's outgoing move, unless it is being handed over."),
   subcommand('census', 4, 'topic question', "Between nodes: counts or lists this group's subscriptions.", ADMIN),
   {
@@ -32,7 +33,7 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
     ...subcommand('inspect', -4, 'key reads [word...]', 'Between nodes: reads a key for HTTP.'),
     keys: [keyAt(2, 'RO', 'access')],
   },
-  subcommand('invalidate', -5, 'bins command tag...', 'Between nodes: invalidates tags in some bins, wherever they are now.'),
+  subcommand('invalidate', -6, 'bins earlier command tag...', 'Between nodes: invalidates tags in some bins, wherever they are now.'),
   subcommand('join', 3, 'request', 'Between nodes: asks for a place in the cluster.', ADMIN),
   subcommand('link', -3, 'cluster [setting...]', 'Between nodes: marks this connection as a link.', ADMIN),
   subcommand('load', -4, 'token:integer chunk [AHEAD]', 'Between nodes: stores keys of a move.'),

@@ -44,7 +44,7 @@ export const isInterruption = (error: string): boolean => INTERRUPTION.test(erro
 
 /** Client libraries would find the cause's code anywhere in the text, and send the request again. */
 export function failedPartWay(what: 'script' | 'transaction', cause: string): Failure {
-  const text = cause.replace(/^(?:EXECABORT [^:]*: )?[A-Z]+ /, '');
+  const text = cause.replace(/^(?:EXECABORT [^:]*: )?[A-Z]+ (?:the script was split[^:]*: )?/, '');
   return new Failure(
     `UNKNOWNOUTCOME the ${what} was split and has failed part-way, so some of its writes may be done: ${text}`,
   );

@@ -139,6 +139,12 @@ function needsLog(server: TransactionParts, queue: CommandQueue): boolean {
  * while it waits, so they are located again afterwards.
  */
 function* routeAndAdmit(context: Context, queue: CommandQueue): Work<Answer | undefined> {
+  const { pause, routing } = context.server;
+  // The group that has the keys knows nothing of this node's pause.
+  while (pause.mode !== undefined && routing.isDivided && !queue.hasFailed && queue.has(COMMAND_WRITE | COMMAND_UNIT)) {
+    if (context.client.isGone || !(yield* settled(pause.waitForEnd(context.client)))) return NO_REPLY;
+    yield* settled(runAlone(context.server, context.client));
+  }
   for (let isAdmitted = false; ; ) {
     const diverted = divertExec(context.server, context.client, queue);
     if (diverted === undefined && isAdmitted) return undefined;

@@ -11,6 +11,7 @@ import type { Command } from '../../../config/commands/table.js';
 import { evictsAnywhere } from '../../../config/index.js';
 import { Failure, Status } from '../../../rings/messages/value.js';
 import { CROSS_SLOT } from '../../partition/routing/refusals.js';
+import type { ClusterParts } from '../../topology/parts.js';
 import type { WatchParts } from '../watches.js';
 import { discardTransaction, execAbort } from './state.js';
 
@@ -29,9 +30,9 @@ export function reject(server: Parts, connection: Connection, command: Command |
 }
 
 /** Answers a queued request that has passed the ordinary checks. */
-export function confirmQueued({ server, connection, command }: CommandContext<Parts>): Answer {
+export function confirmQueued({ server, client, connection, command }: CommandContext<Parts & ClusterParts>): Answer {
   if (command.flags.has('no_multi')) return reject(server, connection, command, NOT_ALLOWED);
-  if (command.isRefusedWhenFull && exceedsMemory(server)) {
+  if (command.isRefusedWhenFull && !server.routing.crossSlot.splits(client) && exceedsMemory(server)) {
     return reject(server, connection, command, new Failure(OOM));
   }
   connection.queue?.addFlagsOf(command);

@@ -109,8 +109,9 @@ export class Calls {
     const callable = this.#find(words);
     if (callable === undefined) return this.#refuse(0, 'ERR Unknown Redis command called from script', raises);
     const refusal = this.#refusal(callable, words) ?? this.#slotRefusal(callable, words);
+    // The key may be in another group, which has room.
+    if (callable.isInEngine && (refusal === undefined || refusal === OOM)) this.#checkReach(callable, words);
     if (refusal !== undefined) return this.#refuse(callable.command.id, refusal, raises);
-    if (callable.isInEngine) this.#checkReach(callable, words);
     if (callable.isWrite && !this.hasWritten) this.#beginWriting();
     const reply = callable.isInEngine ? this.#callEngine(callable, words) : this.#callAcceptor(callable, words);
     if (this.run.isMonitored) this.#show(callable, words);

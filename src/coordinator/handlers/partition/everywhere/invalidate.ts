@@ -3,6 +3,9 @@
  * relay that has the client's other requests. So an invalidation keeps its place among them without waiting for a reply.
  * While bins change hands, it waits for the earlier requests and follows the bins (`cover`).
  *
+ * An invalidation covers all keys of a group, also those that are just arriving from another. The client's earlier requests
+ * for those may still be on a detour. So a group with other bins than its sender thinks first asks whether they are answered.
+ *
  * Each group spends a log entry on it, so consecutive ones in a pipeline are merged into the first.
  */
 import type { Answer, CommandContext, Handlers } from '../../../../acceptor/clients/handler.js';
@@ -15,11 +18,14 @@ import type { Replication } from '../../../../acceptor/replication/replication.j
 import type { SchedulingParts } from '../../../../acceptor/scheduling/parts.js';
 import type { StatsParts } from '../../../../acceptor/stats/parts.js';
 import { commandByName } from '../../../../config/commands/table.js';
-import { BINS, ROUTE_HERE, ROUTE_WAIT } from '../../../../engine/layout/bins.js';
+import { BINS, ROUTE_ELSEWHERE, ROUTE_HERE, ROUTE_WAIT } from '../../../../engine/layout/bins.js';
 import { INVALIDATED_MAX, TAG_BYTES_MAX } from '../../../../engine/layout/tags.js';
 import { Failure, OK } from '../../../../rings/messages/value.js';
+import { failureOfGroup } from '../../../partition/everywhere/everywhere.js';
 import { cover, type Scope } from '../../../partition/everywhere/keyspace.js';
 import { coverageOf } from '../../../partition/everywhere/part.js';
+import { binsOfDatabase } from '../../../partition/protocol/map.js';
+import { parseCount, parseGroupId } from '../../../partition/protocol/parse.js';
 import type { GroupState } from '../../../partition/protocol/state.js';
 import { errorOf, groupRequest, type Received } from '../../../partition/routing/call.js';
 import { isInvalidation } from '../../../partition/routing/route-table.js';
@@ -67,11 +73,15 @@ function send(context: Context, scope: Scope, count: number): Promise<Answer> {
   return mayOverlap(context, byRoute) ? overlap(context, scope, byRoute, count) : follow(context, scope);
 }
 
+const isMoving = (state: GroupState | undefined): boolean => (state?.incoming ?? state?.outgoing) !== undefined;
+
 function mayOverlap({ server, connection, args }: Context, byRoute: ReadonlyMap<number, unknown>): boolean {
   const { groups, routing, pause } = server;
   // The engine refuses an invalidation while any bin of the database is sealed.
   const isHandingOver = byRoute.has(ROUTE_WAIT) || (groups.state?.outgoing?.phase ?? 'copying') !== 'copying';
   if (isHandingOver || connection.awaitsForwarded || pause.mode !== undefined || !isShort(args)) return false;
+  if (connection.forwarded !== 0 && connection.hops === 0 && (isMoving(groups.state) || !byRoute.has(ROUTE_HERE)))
+    return false;
   if (byRoute.size === 1 && byRoute.has(ROUTE_HERE)) return true;
   return connection.hops === 0 && !groups.links.hasEarlierRelease && !routing.singles.relays.isRestricted(connection);
 }
@@ -97,10 +107,16 @@ async function overlap(
   const { server, connection, command, args } = context;
   const { table, singles } = server.routing;
   const { commands } = connection;
+  const last = connection.forwarded === 0 ? undefined : connection.exchanges.at(-1);
+  const earlier = last && [server.groups.state?.id, server.config.current.nodeId, connection.id, last.id].join(' ');
   const outgoing = [...byRoute]
     .filter(([route]) => route !== ROUTE_HERE)
     .map(([route, bins]) =>
-      groupRequest(table.ownerOf(route), [['group|invalidate', [Buffer.from(bins), command.name, ...args]]], true),
+      groupRequest(
+        table.ownerOf(route),
+        [['group|invalidate', [Buffer.from(bins), earlier ?? '', command.name, ...args]]],
+        true,
+      ),
     );
   const own = byRoute.get(ROUTE_HERE);
   const tags = outgoing.length === 0 ? [] : args.map(nameOf);
@@ -144,20 +160,48 @@ async function runHere(context: Context, bins: readonly number[]): Promise<Recei
   return bins.every((bin) => (coverage[bin] as number) > 0) ? reply : HAS_MOVED;
 }
 
-/** GROUP INVALIDATE bins command tag... Each byte of `bins` is a bin of the connection's database. */
-function invalidateBins({ server, client, connection, args, words, isQueued }: Context): Answer | Promise<Answer> {
-  const command = commandByName(words[1] as string);
+/** Whether this group has just these bins of the database, and is getting or losing none. */
+function hasJust({ groups, routing }: Parts, { database, bins }: Scope): boolean {
+  const own = binsOfDatabase(database).filter((bin) => routing.table.routeOfBin(bin) < ROUTE_ELSEWHERE);
+  return !isMoving(groups.state) && own.length === bins.length && own.every((bin, i) => bin === bins[i]);
+}
+
+/** `earlier` has the sender's group, node, connection and last exchange. Throws a Failure if that node does not answer. */
+async function awaitEarlier({ groups: { links }, everywhere }: Parts, earlier: string): Promise<void> {
+  const [group = '', name, ...exchange] = earlier.split(' ');
+  const node = links.nodesOf(parseGroupId(group)).find((one) => one.name === name);
+  if (node === undefined) return;
+  await everywhere
+    .persist(
+      async () =>
+        (await links.callNode(node, ['GROUP', 'ANSWERED', ...exchange], { purpose: 'answered' })) || undefined,
+    )
+    .catch((error: unknown) => Promise.reject(failureOfGroup(group, error, false)));
+}
+
+/** GROUP INVALIDATE bins earlier command tag... Each byte of `bins` is a bin of the connection's database. */
+async function invalidateBins({ server, client, connection, args, words, isQueued }: Context): Promise<Answer> {
+  const [, earlier = '', name = ''] = words;
+  const command = commandByName(name);
   const bins = [...(args[0] as Uint8Array).subarray(0, BINS)];
   if (command === undefined || !isInvalidation(command) || isQueued || bins.some((bin) => bin >= BINS))
     throw new Error('syntax error');
   if (!server.groups.isPartitioned) throw new Error('this cluster is not partitioned');
-  const database = server.acceptor.records.database(connection);
-  const context = new RequestContext(server, client, command, { args: args.slice(2) });
+  const scope = { database: server.acceptor.records.database(connection), bins };
+  if (earlier !== '' && !hasJust(server, scope)) await awaitEarlier(server, earlier);
+  const context = new RequestContext(server, client, command, { args: args.slice(3) });
+  // From here on, a move waits for it (routing/settle.ts).
   client.lastLocal = command;
   const refusal = server.gate.refusal(command);
   return refusal === undefined
-    ? measure(() => waiting(context, send(context, { database, bins }, 1)), context)
+    ? measure(() => waiting(context, send(context, scope, 1)), context)
     : new Failure(refusal);
 }
 
-export const INVALIDATE_HANDLERS: Handlers<Parts> = { 'group|invalidate': invalidateBins };
+export const INVALIDATE_HANDLERS: Handlers<Parts> = {
+  'group|answered': ({ server, words }) => {
+    const [connection = 0, exchange = 0] = words.map(parseCount);
+    return Number(server.acceptor.connections[connection]?.find(exchange) === undefined);
+  },
+  'group|invalidate': invalidateBins,
+};
