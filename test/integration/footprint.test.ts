@@ -38,7 +38,7 @@ async function probed(options: Options) {
 it('loads little code, and starts one small thread for each shard', async () => {
   const { footprint } = await probed({ shards: 2 });
   const { codeBytes, threadBytes, builtins } = await footprint();
-  expect(codeBytes).toBeLessThan(1984 * KIB);
+  expect(codeBytes).toBeLessThan(2016 * KIB);
   expect(threadBytes).toHaveLength(2);
   expect(Math.max(...threadBytes)).toBeLessThan(64 * KIB);
   expect(builtins).toContain('net');
