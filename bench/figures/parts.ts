@@ -42,6 +42,7 @@ export const PARTS = {
   ...OF_ONE_NODE,
   replicated: { command: 'cluster --replicated' },
   storage: { command: 'cluster --storage' },
+  overlap: { command: 'cluster --storage --cases overlap' },
   synced: { command: 'requests --rows cluster' },
   network: { command: 'network' },
   hits: { command: 'cache --hits', size: '--rounds 7' },

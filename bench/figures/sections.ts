@@ -253,7 +253,7 @@ Clustered ones vary along few directions, and unequal ones along few axes. Noise
   );
 }
 
-function storageSection({ storage: run }: Stored): string {
+function storageSection({ storage: run, overlap }: Stored): string {
   const cells = (id: string, cell = fullCell): string[] =>
     STORAGE_KINDS.map((kind) => cell(figureOf(run, `${kind.id}/${id}`)));
   const rows = [
@@ -287,7 +287,7 @@ synced if they are on disk ([method](methods.md#a-cache-on-three-nodes)).`,
       ],
       OVERLAP_ROWS.map(({ id, label }) => [
         label,
-        ...OVERLAP.roundTripsMs.map((ms) => valueCell(run, `${OVERLAP.id}/${id}/${ms}`)),
+        ...OVERLAP.roundTripsMs.map((ms) => valueCell(overlap ?? run, `${OVERLAP.id}/${id}/${ms}`)),
       ]),
     ),
   );

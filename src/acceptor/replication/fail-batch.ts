@@ -18,7 +18,7 @@ export type FailBatch = (
   batch: Uint8Array,
 ) => void;
 
-export function batchFailer(dispatcher: Dispatcher, misses: Misses): FailBatch {
+export function batchFailer(dispatcher: Dispatcher, misses: Pick<Misses, 'replaces' | 'replyTo'>): FailBatch {
   return (connection, shard, id, error, batch) => {
     const exchange = connection.find(id);
     if (exchange?.isWaitingFor(shard) !== true) return;

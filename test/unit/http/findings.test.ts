@@ -21,7 +21,12 @@ function states({ status = {}, down = [], groups = [], figures = {}, ...more }: 
     gate: {},
     saves: { isOk: true },
     pause: {},
-    groups: { membership: {}, guests: { haveCaughtUp }, document: () => ({ group: 'own', groups }) },
+    groups: {
+      membership: {},
+      view: () => undefined,
+      guests: { haveCaughtUp },
+      document: () => ({ group: 'own', groups }),
+    },
     cluster: {
       trouble: '',
       isEnabled: true,

@@ -46,7 +46,9 @@ export class MemcachedBundle extends Bundle {
   }
 
   #miss(): Buffer | undefined {
-    return this.host.misses.replyTo(this.sender, GROUP_DOWN, ...this.#nextRequest());
+    const { misses } = this.host;
+    if (!misses.replaces(this.sender, GROUP_DOWN)) return undefined;
+    return misses.replyTo(this.sender, GROUP_DOWN, ...this.#nextRequest());
   }
 
   #refusal(): Buffer {

@@ -39,7 +39,7 @@ beforeEach(async () => {
     pause: new LogPause({ ports, lane, turn: dispatcher.turn }),
     send: (port, batches) => dispatcher.sendShort(port, batches, true),
     connection: (id) => acceptor.connections[id],
-    fail: batchFailer(dispatcher),
+    fail: batchFailer(dispatcher, { replaces: () => false, replyTo: () => undefined }),
     refused: (batches, error) => noteRefused(stack.stats, batches, error),
     turn: dispatcher.turn,
   });

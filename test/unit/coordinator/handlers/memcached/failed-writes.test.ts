@@ -27,6 +27,7 @@ function serverWith(protocol: number, answer: Answer = new Failure(ERROR), gateE
     access: { refusal: () => undefined },
     clients: { find: () => undefined },
     pause: {},
+    misses: { replyTo: () => undefined },
     stats: { noteIfForMemory: () => {} },
     monitors: { showWords: () => {}, showMemcached: () => {} },
     gate: { refusal: () => gateError, isFullIn: () => false },

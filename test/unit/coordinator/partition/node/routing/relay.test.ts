@@ -14,6 +14,8 @@ import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX } from '../../../../../../src
 import { BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, MARK_WRITES } from '../../../../../../src/engine/layout/routes.js';
 import { waitFor } from '../../../../../support/wait.js';
 
+const misses = { replaces: () => false, replyTo: () => undefined };
+
 class Peer extends EventEmitter {
   received = '';
   writable = true;
@@ -71,7 +73,7 @@ function setUp(reachable = Number.POSITIVE_INFINITY, outcomes = Promise.resolve(
         at = (next + 3) & ~3;
       }
     };
-    relay.send(new Bundle({ deliver }, sender, 0, 0, bundleOf(requests)));
+    relay.send(new Bundle({ deliver, misses }, sender, 0, 0, bundleOf(requests)));
     return replies;
   };
   const peer = async (number: number): Promise<Peer> => {
@@ -132,7 +134,7 @@ test('passes on only whole replies of a whole exchange, wherever the link breaks
       got.replies += count;
       if (bundle.isDone && count !== 0) got.ends++;
     };
-    relay.send(new WholeBundle({ deliver }, {} as Connection, 0, 0, bundleOf('abCd')));
+    relay.send(new WholeBundle({ deliver, misses }, {} as Connection, 0, 0, bundleOf('abCd')));
     const first = await peer(0);
     first.say(all.slice(0, cut >> 1));
     first.say(all.slice(cut >> 1, cut));
