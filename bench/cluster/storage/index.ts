@@ -53,7 +53,8 @@ export async function measureStorage(options: Options): Promise<void> {
   for (const deploy of DEPLOYS.filter(({ id }) => matchesFilter(cases, id)))
     await metrics.attempt(deploy.id, () => measureDeploy(deploy, options, metrics));
   if (matchesFilter(cases, OVERLAP.id)) await metrics.attempt(OVERLAP.id, () => measureOverlap(options, metrics));
-  const setup = `${countText(rate, 'lookup')} a second on 50 connections, with a maxmemory of ${limit} MiB on each node; ${countText(rounds, 'round')} of ${lengthText(options)}; all nodes, disks and load on one machine`;
+  const load = `${countText(rate, 'lookup')} a second on 50 connections, with a maxmemory of ${limit} MiB on each node; ${countText(rounds, 'round')} of ${lengthText(options)}`;
+  const setup = `${String(cases) === OVERLAP.id ? countText(rounds, 'round') : load}; all nodes, disks and load on one machine`;
   publish(PURPOSE, { setup, peers, metrics, columns: COLUMNS }, options);
 }
 
