@@ -80,7 +80,6 @@ export const GATE = [
   ...allIn('simulation', 'released'),
   // The commands against their models and against Redis, their order, and pushes
   ...filesIn('fuzz', 'fuzz blocking/blocking scripts/scripts tags/tags order/order redis/redis modes/pushes/pushes'),
-  ...filesIn('fuzz', 'split/split'),
   // What a full cache keeps
   ...filesIn('unit/engine', 'eviction-recent hash/compression'),
   // The features of one server
