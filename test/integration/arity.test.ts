@@ -141,8 +141,9 @@ const MOST = 5;
 
 /** Some of the commands save. */
 const dir = mkdtempSync(join(tmpdir(), 'ringshard-arity-'));
-const { open } = useEmbeddedServer({ dir });
+// These hooks run in reverse order, so the server has stopped writing by then.
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
+const { open } = useEmbeddedServer({ dir });
 
 function isTaken(range: string, count: number): boolean {
   const [, least, , most] = /^(\d)(\+|-(\d))?$/.exec(range) ?? [];
