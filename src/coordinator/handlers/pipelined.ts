@@ -11,7 +11,7 @@ import { blocks } from '../../config/commands/blocking.js';
 import { isWord } from '../../config/commands/find-keys.js';
 import { runsScript } from '../../config/commands/queueing.js';
 import { type Command, commandById } from '../../config/commands/table.js';
-import { COMMAND_LOCAL, COMMAND_UNIT, COMMAND_WRITE } from '../../engine/layout/command.js';
+import { COMMAND_UNIT, COMMAND_WRITE } from '../../engine/layout/command.js';
 import {
   CONN_MONITOR,
   CONN_SINGLE,
@@ -23,7 +23,7 @@ import {
 } from '../../engine/layout/connection.js';
 import { TAG_BYTES_MAX } from '../../engine/layout/tags.js';
 import { isInvalidation } from '../partition/routing/route-table.js';
-import { staysHere } from '../transactions/multi/divert.js';
+import { mayOverlapPlain, staysHere } from '../transactions/multi/divert.js';
 import type { TransactionParts } from '../transactions/multi/parts.js';
 
 /** These connections get pushes between their replies, or have state that each request changes. */
@@ -97,6 +97,6 @@ export function overlapsForwarded(server: TransactionParts, connection: Connecti
   if (connection.isMemcached) return reason === LOCAL_UNROUTED && command.name.endsWith('|store');
   if (runsScript(command)) return mayForward(server, connection);
   if (command.name === 'exec')
-    return client.watcher === undefined && (!connection.queue?.has(COMMAND_LOCAL) || mayForward(server, connection));
+    return client.watcher === undefined && (mayOverlapPlain(server, client) || mayForward(server, connection));
   return command.name === 'multi' || isInvalidation(command) || (isPlain(command) && command.keys.length !== 0);
 }

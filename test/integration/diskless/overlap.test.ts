@@ -29,7 +29,7 @@ const KINDS: Record<string, (near: string, far: string) => Word[][]> = {
     ['CACHE.SET', far, 1, 'TAGS', 'c'],
   ],
   transactions: (...keys) => keys.flatMap((key) => [['MULTI'], ['SET', key, 1], ['EXEC'], ['GET', key]]),
-  'a split batch': (...keys) => [['MULTI'], ...[...keys, ...keys, ...keys].map((key) => ['SET', key, 1]), ['EXEC']],
+  'a split series': (...keys) => [['MULTI'], ...[...keys, ...keys, ...keys].map((key) => ['SET', key, 1]), ['EXEC']],
   scripts: (...keys) => keys.map((key) => ['EVAL', "return redis.call('SET', KEYS[1], 1)", 1, key]),
 };
 

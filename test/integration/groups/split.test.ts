@@ -94,6 +94,31 @@ it('lets no command take effect before the one in front of it', async () => {
   expect(await reply).toEqual(['OK', 'OK', 'OK']);
 });
 
+it('with refuse, holds a writing transaction behind earlier plain commands, but not behind transactions', async () => {
+  await setMode('refuse');
+  const [plainFirst, onlyTransactions] = [await open(), await open()];
+  const writeBoth = () =>
+    pipe(
+      onlyTransactions,
+      [FAR, FAR, ALSO_NEAR].flatMap((key) => transaction(['INCR', key])),
+    );
+  await writeBoth();
+  await plainFirst.call('GET', FAR);
+  onTestFinished(() => owner.resume());
+  owner.stop();
+  const held = pipe(plainFirst, [
+    ['INCR', NEAR],
+    ['GET', FAR],
+    ...[FAR, NEAR].flatMap((key) => transaction(['INCR', key])),
+  ]);
+  await waitFor(async () => (await ask(asked, 'GET', NEAR)) !== null);
+  const overlapping = writeBoth();
+  await waitFor(async () => (await ask(asked, 'GET', ALSO_NEAR)) === '2');
+  expect(await ask(asked, 'GET', NEAR)).toBe('1');
+  owner.resume();
+  expect([await held, await overlapping]).toEqual([[2], [2]]);
+});
+
 it("applies the user's rules to each call", async () => {
   await ask(asked, 'ACL', 'SETUSER', 'site', 'on', 'nopass', '+@all', '~*:own');
   const client = await open();
@@ -142,7 +167,7 @@ it('serves others beside an endless split script, until SCRIPT KILL ends it', as
   expect(await reply).toMatch(PART_WAY);
 });
 
-it('runs a batch of any size, and finishes what a client leaves behind', async () => {
+it('runs a series of any size, and finishes what a client leaves behind', async () => {
   const keys = Array.from({ length: 20_000 }, (_, i) => `key:${i}`);
   const client = await open();
   expect(await pipe(client, transaction(...keys.map((key, i) => ['INCRBY', key, i])))).toEqual([...keys.keys()]);
@@ -163,4 +188,7 @@ it('says so if it fails part-way, even under pcall, and runs nothing twice or af
   expect(await pipe(client, transaction(['INCR', NEAR], ['INCR', FAR], ['INCR', ALSO_NEAR]))).toMatch(PART_WAY);
   expect(await client.call('EVAL', INCR_ALL, 0, NEAR, FAR, ALSO_NEAR)).toMatch(PART_WAY);
   expect(await client.call('MGET', NEAR, ALSO_NEAR)).toEqual(['2', null]);
+  await client.call('SELECT', 1);
+  expect(await pipe(client, transaction(['SELECT', 0], ['INCR', FAR], ['SELECT', 1]))).toMatch(/^-CLUSTERDOWN/);
+  expect(await client.call('CLIENT', 'INFO')).toContain(' db=1 ');
 });

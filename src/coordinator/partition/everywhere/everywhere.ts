@@ -17,6 +17,7 @@ const RETRY_MS = 10;
 const GRACE_MS = 1000;
 const KEYS_MS = 120_000;
 const NOT_PARTITIONED = new Failure('ERR this cluster is not partitioned');
+export const HAS_MOVED = new Failure('TRYAGAIN slots are changing hands');
 /** Errors that are about a group, not about the request. */
 const GROUP_ERRORS = ['CLUSTERDOWN', 'UNKNOWNOUTCOME', 'LOADING', 'MISCONF', 'BUSY', 'OOM', 'NOPERM'];
 
@@ -114,7 +115,7 @@ export class Everywhere {
     let result = await attempt();
     const deadline = elapsed() + config.current.clusterWriteTimeout;
     while (result === undefined) {
-      if (elapsed() > deadline) throw new Failure('TRYAGAIN slots are changing hands');
+      if (elapsed() > deadline) throw HAS_MOVED;
       await after(RETRY_MS);
       result = await attempt();
     }

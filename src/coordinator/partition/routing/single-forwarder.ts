@@ -306,9 +306,10 @@ export class SingleForwarder {
     const { slices } = this.#server;
     const { connection } = client;
     const dividing = divide(command, args, ownerOf);
+    const isAtOnce = isShort(args);
     // The routes may change while a long request is divided, so this node's share of it takes a relay too.
-    const shares = isShort(args) ? atOnce(dividing) : await slices.run(dividing);
-    const replies = await (isShort(args)
+    const shares = isAtOnce ? atOnce(dividing) : await slices.run(dividing);
+    const replies = await (isAtOnce
       ? this.#scatterShares(connection, command, shares, here)
       : Promise.all(shares.map((share) => this.#sendLong(share.group, connection, command, share.args))));
     this.forbidCaching(client, command, args);

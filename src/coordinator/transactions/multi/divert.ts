@@ -12,7 +12,7 @@ import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import { type Command, subcommandByName } from '../../../config/commands/table.js';
 import { ROUTE_HERE } from '../../../engine/layout/bins.js';
-import { COMMAND_LOCAL } from '../../../engine/layout/command.js';
+import { COMMAND_LOCAL, COMMAND_WRITE } from '../../../engine/layout/command.js';
 import { PLACE_AWAY, PLACE_CROSS, PLACE_REACHING, PLACE_SLOT } from '../../../engine/layout/routes.js';
 import { readFrame } from '../../../rings/messages/frames.js';
 import { Failure, Raw } from '../../../rings/messages/value.js';
@@ -111,6 +111,11 @@ export function staysHere({ routing, acceptor }: Parts, { connection, watcher }:
   return (place & (PLACE_CROSS | PLACE_AWAY)) === 0;
 }
 
+/** Under `cluster-cross-slot refuse`, the manual promises that a writing transaction waits for earlier plain commands. */
+export function mayOverlapPlain({ routing }: Parts, client: Client): boolean {
+  return !client.connection.queue?.has(COMMAND_LOCAL | (routing.crossSlot.splits(client) ? 0 : COMMAND_WRITE));
+}
+
 /**
  * Undefined if the transaction runs in this group. Otherwise EXEC's reply: that of the group which has the keys, a
  * redirect or an error. BEYOND_SLOT says that it is to be split.
@@ -153,7 +158,7 @@ function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
   if (remote !== undefined) return () => execElsewhere(server, client, queue, remote);
   return routing.planFor(connection, place, (group) => {
     // A shared relay takes only what is short, and needs no check of the user's rules.
-    const isPlain = !queue.has(COMMAND_LOCAL) && queue.bytes <= SHORT_BYTES && (place & PLACE_REACHING) === 0;
+    const isPlain = mayOverlapPlain(server, client) && queue.bytes <= SHORT_BYTES && (place & PLACE_REACHING) === 0;
     if (watcher === undefined && isPlain && !mayHaveLostRights(server, connection, queue))
       return execShared(server, client, queue, group);
     return watcher === undefined && routing.singles.mayPipeline(connection)

@@ -2,7 +2,7 @@
  * Runs a transaction as its commands, for `cluster-cross-slot split`.
  *
  * Consecutive commands on one slot are a *part*, which stays a transaction. Each part has ended before the next begins,
- * so other clients see them in order. The exception is a *batch*: the same commands for many keys, which stand for an
+ * so other clients see them in order. The exception is a *series*: the same commands for many keys, which stand for an
  * MSET or DEL and leave together like those.
  *
  * Next: `scatter` in partition/routing/single-forwarder.ts, and own-connection.ts beside it for the rest.
@@ -28,7 +28,7 @@ import { checkAgain, type QueuedCommand } from './queued-command.js';
 import { execAbort } from './state.js';
 
 /** Fewer like parts may depend on their order, as a value and the flag that announces it do. */
-const BATCH_MIN = 5;
+const SERIES_MIN = 5;
 /** A word counts for this many bytes more than it has, which bounds the words that are encoded in one step. */
 const WORD_BYTES = 128;
 
@@ -63,13 +63,13 @@ function* partsOf(commands: readonly QueuedCommand[], database: number): Steps<P
   return parts;
 }
 
-/** The batch that begins at `from`, or else that one part. */
+/** The series that begins at `from`, or else that one part. */
 function nextParts(parts: readonly Part[], from: number): Part[] {
   const isLike = (part: Part | undefined): boolean => part?.isPlain === true && part.names === parts[from]?.names;
   let end = from;
-  for (let bytes = 0; isLike(parts[end]) && (bytes < SHARED_MAX || end - from < BATCH_MIN); end++)
+  for (let bytes = 0; isLike(parts[end]) && (bytes < SHARED_MAX || end - from < SERIES_MIN); end++)
     bytes += (parts[end] as Part).bytes;
-  return parts.slice(from, end - from < BATCH_MIN ? from + 1 : end);
+  return parts.slice(from, end - from < SERIES_MIN ? from + 1 : end);
 }
 
 /** In a transaction, a blocking command does not wait. */
@@ -104,13 +104,23 @@ export class SplitTransaction<Parts extends TransactionParts> {
     server.routing.crossSlot.splitUnits++;
     connection.isDiverted = true;
     this.#reply.push(Buffer.from(`*${commands.length}\r\n`));
+    const database = `${server.acceptor.records.database(connection)}`;
     try {
       // A SELECT changes the slots of the commands after it.
       for (let from = 0, end = 0; from < commands.length; from = end) {
         do end++;
         while (end < commands.length && commands[end - 1]?.command.name !== 'select');
         const error = yield* this.#runAll(commands.slice(from, end), end === commands.length);
-        if (error !== undefined) return this.#mayHaveWritten ? failedPartWay('transaction', error) : new Failure(error);
+        if (error === undefined) continue;
+        // The client cannot tell which of its SELECTs have run.
+        const select = commands[from - 1];
+        if (select !== undefined)
+          yield* runLocal(server, this.#handlers, client, {
+            ...select,
+            args: [Buffer.from(database)],
+            words: [database],
+          });
+        return this.#mayHaveWritten ? failedPartWay('transaction', error) : new Failure(error);
       }
       return new Pieces(this.#reply);
     } finally {

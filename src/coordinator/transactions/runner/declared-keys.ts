@@ -18,9 +18,8 @@ const DOUBTFUL: readonly string[] = ['KEYS', 'redis', 'server', '_G', 'getfenv',
 const verdicts = new WeakMap<Code, boolean>();
 
 export function keepsToDeclaredKeys(code: Code): boolean {
-  const verdict = verdicts.get(code) ?? (code.source.length <= SOURCE_MAX && examine(code.source));
-  verdicts.set(code, verdict);
-  return verdict;
+  if (!verdicts.has(code)) verdicts.set(code, code.source.length <= SOURCE_MAX && examine(code.source));
+  return verdicts.get(code) === true;
 }
 
 function examine(source: string): boolean {

@@ -12,6 +12,7 @@ import { Fifo } from '../../../base/fifo.js';
 import { commandById } from '../../../config/commands/table.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import type { Effect, ScriptRun } from '../runner/run.js';
+import { nameOf } from './needs.js';
 
 export type EffectParts = Environment &
   SchedulingParts &
@@ -83,7 +84,7 @@ export class EffectQueue {
         break;
       }
       case 'log':
-        logScriptLine(log, run.functionName ?? run.code.sha, effect.level, effect.text);
+        logScriptLine(log, nameOf(run), effect.level, effect.text);
         break;
       case 'monitor':
         monitors.showScriptCall(effect.database, effect.words);
@@ -92,7 +93,7 @@ export class EffectQueue {
         access.noteDenial(client.connection, run.user?.name ?? '', effect.denial, 'lua');
         break;
       case 'partial':
-        this.#server.routing.crossSlot.notePartialScript(run.functionName ?? run.code.sha);
+        this.#server.routing.crossSlot.notePartialScript(nameOf(run));
         break;
       case 'count':
         this.#count(effect);

@@ -21,7 +21,7 @@ import { commandByName } from '../../../../config/commands/table.js';
 import { BINS, ROUTE_ELSEWHERE, ROUTE_HERE, ROUTE_WAIT } from '../../../../engine/layout/bins.js';
 import { INVALIDATED_MAX, TAG_BYTES_MAX } from '../../../../engine/layout/tags.js';
 import { Failure, OK } from '../../../../rings/messages/value.js';
-import { failureOfGroup } from '../../../partition/everywhere/everywhere.js';
+import { failureOfGroup, HAS_MOVED } from '../../../partition/everywhere/everywhere.js';
 import { cover, type Scope } from '../../../partition/everywhere/keyspace.js';
 import { coverageOf } from '../../../partition/everywhere/part.js';
 import { binsOfDatabase } from '../../../partition/protocol/map.js';
@@ -38,8 +38,6 @@ import { nextInvalidations } from './next-invalidations.js';
 
 type Parts = Environment & ClusterParts & RequestParts & SchedulingParts & ClientParts & StatsParts;
 type Context = CommandContext<Parts>;
-
-const HAS_MOVED = new Failure('TRYAGAIN slots are changing hands');
 
 /** By connection: the answer to its commands up to this value of `Connection.commands`. */
 const MERGED = new WeakMap<Connection, { readonly last: number; readonly answer: Promise<Answer> }>();
