@@ -72,7 +72,8 @@ it('in a group without a quorum, and in one that is gone', LONG, async () => {
   ])
     expect(await talk(client, `${line.replace('%', LOST)}\n`), line).toContain('-CLUSTERDOWN');
   expect(await talk(memcached, `delete ${LOST}\r\nget ${LOST} ${LIVE}\r\n`)).toMatch(/^SERVER_ERROR .*\r\nVALUE/);
-  expect(await talk(memcached, `delete ${LOST} noreply\r\n`)).toMatch(/^SERVER_ERROR/);
+  for (const line of [`delete ${LOST} noreply`, 'flush_all', 'flush_all 2'])
+    expect(await talk(memcached, `${line}\r\n`), line).toMatch(/^SERVER_ERROR/);
   expect((await fetch(urlOf(asked.ports), { method: 'DELETE' })).status).toBe(503);
   await ask(asked, 'CONFIG', 'SET', 'cluster-miss-when-down', 'no');
   await expect(ask(asked, 'MGET', LIVE, LOST)).rejects.toThrow('CLUSTERDOWN');

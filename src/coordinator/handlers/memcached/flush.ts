@@ -9,7 +9,7 @@ import { TIMER_MAX_MS } from '../../../base/timer.js';
 import { type Command, commandById, commandId } from '../../../config/commands/table.js';
 import { PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
 import { Failure } from '../../../rings/messages/value.js';
-import { flushKeys } from '../../partition/everywhere/keyspace.js';
+import { countKeys, flushKeys } from '../../partition/everywhere/keyspace.js';
 import { binsOfDatabase } from '../../partition/protocol/map.js';
 import { errorAmong } from '../../request/replies.js';
 import type { SearchParts } from '../../search/indexes.js';
@@ -19,6 +19,7 @@ type Parts = Environment & RequestParts & SchedulingParts & ClusterParts & Persi
 
 const FLUSHDB = commandById(commandId('flushdb')) as Command;
 const DATABASE = 0;
+const SCOPE = { database: DATABASE, bins: binsOfDatabase(DATABASE) };
 /** Larger values are Unix timestamps. */
 const RELATIVE_MAX_SECONDS = 30 * 24 * 3600;
 
@@ -39,9 +40,13 @@ export class Flusher {
     this.calls++;
     const refusal = this.#server.gate.refusal(FLUSHDB);
     if (refusal !== undefined) return refusal;
+    const { now, toWallClock, waitTime, groups, everywhere } = this.#server;
+    // A group that is down now would probably fail the flush, when nobody can be told any more.
+    const down =
+      seconds > 0 && groups.isPartitioned && (await countKeys(everywhere, SCOPE).then(() => undefined, errorOf));
+    if (down) return down;
     this.cancel();
     if (seconds <= 0) return this.#empty();
-    const { now, toWallClock, waitTime } = this.#server;
     const ms = seconds * 1000;
     this.#due = waitTime() + (seconds > RELATIVE_MAX_SECONDS ? ms - toWallClock(now()) : ms);
     this.#wait();
@@ -74,8 +79,7 @@ export class Flusher {
 
   async #empty(): Promise<string | undefined> {
     const { groups, everywhere } = this.#server;
-    const scope = { database: DATABASE, bins: binsOfDatabase(DATABASE) };
-    if (groups.isPartitioned) return flushKeys(everywhere, scope, ['flushdb']).then(() => undefined, errorOf);
+    if (groups.isPartitioned) return flushKeys(everywhere, SCOPE, ['flushdb']).then(() => undefined, errorOf);
     const error = await this.#server.longChanges.make(() => this.#emptyNow());
     if (this.#server.replication() === undefined) await this.#server.saves.emptied();
     return error;
