@@ -40,6 +40,7 @@ const OF_ONE_NODE = {
 
 export const PARTS = {
   ...OF_ONE_NODE,
+  sites: { command: 'requests --rows sites', size: '--rounds 7' },
   replicated: { command: 'cluster --replicated' },
   storage: { command: 'cluster --storage' },
   overlap: { command: 'cluster --storage --cases overlap' },

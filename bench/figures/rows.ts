@@ -50,7 +50,7 @@ export const REQUEST_ROWS: readonly Row[] = [
 ];
 
 export const LARGE_DATA: Data = { keys: 1000, value: valueText(16 * 1024) };
-export const LARGEST_DATA: Data = { keys: 200, value: valueText(256 * 1024) };
+export const LARGEST_DATA: Data = { keys: 200, value: valueText(256 * 1024), warmingRounds: 15 };
 
 const largeGet = ({ value }: Data, share: number) => {
   return { ...GET, ...SINGLE, ...FLOORED, share, reply: `$${value.length}\r\n${value}\r\n` };

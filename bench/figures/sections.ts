@@ -17,6 +17,7 @@ import {
   throughputOf,
 } from './measured.js';
 import { CURVES, MISSES_TITLE } from './misses-chart.js';
+import { pagesSection } from './pages.js';
 import { PART_NAMES } from './parts.js';
 import {
   CLUSTER_ROWS,
@@ -419,6 +420,7 @@ ${PART_NAMES.flatMap((name) => (stored[name] ? originRow(name, stored[name]) : [
 export const SECTIONS: readonly ((stored: Stored) => string)[] = [
   realSection,
   curveSection,
+  pagesSection,
   requestsSection,
   ltsSection,
   floorSection,

@@ -16,8 +16,10 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   await measureAll({ options, metrics }, peers.redisPeers);
   // A smoke run leaves out the cluster, and may be empty for that reason.
   if (metrics.isEmpty && !options.smoke) throw new UsageError('--rows selects nothing to measure');
+  const hasOnlyPages = metrics.all().every(({ id }) => id.startsWith('sites/'));
+  const size = hasOnlyPages ? '' : `of up to ${countText(options.requests, 'request')} `;
   const setup = metrics.all().every(({ unit }) => unit === 'bytes')
     ? countText(1, 'round')
-    : `${countText(options.rounds, 'round')} of up to ${countText(options.requests, 'request')} after a warm-up`;
+    : `${countText(options.rounds, 'round')} ${size}after a warm-up`;
   publish(COMMAND_LINE, { setup, peers, metrics, columns: COLUMNS }, options);
 });

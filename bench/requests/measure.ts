@@ -41,6 +41,7 @@ import { type Data, runPrepared, runWorkloads } from '../support/throughput.js';
 import { VALUE, type Workload } from '../support/workloads.js';
 import { LUA_WORKLOADS } from './lua.js';
 import type { Run } from './options.js';
+import { measurePages } from './pages.js';
 
 /** The servers are filled with this many keys at a time, which bounds the memory of the encoded requests. */
 const FILL_KEYS = 250_000;
@@ -67,8 +68,10 @@ export async function measureAll(run: Run, peers: readonly RedisPeer[]): Promise
   const logged = chosen(run, 'log', REQUEST_ROWS);
   if (logged.length > 0) await withServers(commands.map(withLog), (servers) => runWorkloads(run, servers, logged));
   await measureFull(run, commands.map(withLog), chosen(run, 'log', FULL_ROWS));
+  const builds = { [OURS]: MAIN, ...(baseline && { [BASELINE]: baseline }) };
   // Starting the nodes would double the cost of a smoke run, and that of bench:cluster drives them in the same way.
-  if (!run.options.smoke) await measureCluster(run, peers, { [OURS]: MAIN, ...(baseline && { [BASELINE]: baseline }) });
+  if (!run.options.smoke) await measureCluster(run, peers, builds);
+  await measurePages(run, commands, run.options.smoke ? {} : builds);
   if (matchesFilter(run.options.rows, 'memory')) await measureMemory(run, commands);
   await measureScripts(run, commands);
   if (matchesFilter(run.options.rows, 'start')) await measureStart(run, commands);

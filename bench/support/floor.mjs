@@ -3,7 +3,8 @@
  * write per batch, on the socket's handle. A connection's first bytes choose a canned reply, and the bytes received
  * say how many are due.
  *
- * Arguments: port, and a JSON list with each kind of request's `start`, `requestBytes` and `reply`.
+ * Arguments: port, and a JSON list with each kind of request's `start`, `requestBytes` and `reply`. Without a size, each
+ * read is one request.
  */
 import { createServer } from 'node:net';
 
@@ -32,11 +33,13 @@ const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) =>
       socket.destroy();
       return;
     }
+    if (bytes === 0) return;
     kind ??= kinds.find(({ start }) => readBuffer.latin1Slice(0, start.length) === start);
     received += bytes;
-    if (received < kind.requestBytes - SHORTER_MAX) return;
+    const { requestBytes = received } = kind;
+    if (received < requestBytes - SHORTER_MAX) return;
     // Rounded, because a number in a request may have a digit more or less.
-    handle.writeBuffer(request, kind.replies[Math.round(received / kind.requestBytes)]);
+    handle.writeBuffer(request, kind.replies[Math.round(received / requestBytes)]);
     received = 0;
   };
   handle.readStart();

@@ -16,6 +16,15 @@ export function floorCommand(workloads: readonly Canned[]): ServerCommand {
     const sample = encodeRequest(request(new Random(1), 0));
     return [{ start: `${sample.split('\n', 3).join('\n')}\n`, requestBytes: sample.length, reply: canned }];
   });
+  return commandOf(kinds);
+}
+
+/** For requests of any size, one at a time. `replies` are by a connection's first bytes. */
+export function floorOfReads(replies: Readonly<Record<string, string>>): ServerCommand {
+  return commandOf(Object.entries(replies).map(([start, reply]) => ({ start, reply })));
+}
+
+function commandOf(kinds: readonly object[]): ServerCommand {
   const file = fileURLToPath(new URL('floor.mjs', import.meta.url));
   return { name: FLOOR, file: process.execPath, args: [file, '{port}', JSON.stringify(kinds)] };
 }

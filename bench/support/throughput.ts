@@ -18,6 +18,8 @@ const LONE_SLICE_ROUND_TRIPS = 1000;
 
 /** The keys that the servers are filled with, and that the workloads draw from. */
 export interface Data {
+  /** More than one if a round has too few requests for V8 to optimize their code. */
+  readonly warmingRounds?: number;
   readonly keys: number;
   readonly value: string;
 }
@@ -53,13 +55,13 @@ export async function runPrepared(
   const cases = workloads.map((workload) => ({ workload, loads: workload.isFresh ? undefined : loadsOf(workload) }));
   let seed = 1;
   const storing = servers.filter(({ name }) => name !== FLOOR);
-  // Round -1 is a warm-up.
-  for (let round = -1; round < options.rounds; round++) {
+  const { warmingRounds = 1 } = data;
+  for (let round = -warmingRounds; round < options.rounds; round++) {
     for (const { workload, loads } of cases) {
       const { name, connections, hasFloor } = workload;
       const { load, peersLoad } = loads ?? loadsOf(workload, ++seed);
       await supplyAll(storing, workload, load.batches.length);
-      const shares = rotated(hasFloor ? servers : storing, round + 1).map((server) => ({
+      const shares = rotated(hasFloor ? servers : storing, round + warmingRounds).map((server) => ({
         server,
         loads: [REDIS_PEERS.some((peer) => peer.name === server.name) ? peersLoad : load],
       }));

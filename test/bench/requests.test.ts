@@ -1,6 +1,7 @@
 /** Smoke test of bench:requests. */
 
 import { expect, it } from 'vitest';
+import { PAGE_ROWS } from '../../bench/figures/pages.js';
 import { CASES } from '../../bench/figures/rows.js';
 import { isInstalled, REDIS_PEERS, versionOf } from '../support/installed.js';
 import { IS_THOROUGH } from '../support/seed.js';
@@ -14,6 +15,8 @@ it.runIf(IS_THOROUGH)('bench:requests measures every row of one node', { timeout
   ]);
   for (const id of [...ids, 'memory/plain/0x', 'memory/log/4x', 'scripts/everysec-BullMQ/per-second', 'start/eval'])
     expect(sampled(json, id).ringshard, id).toBeGreaterThan(0);
+  for (const { id } of PAGE_ROWS)
+    for (const server of ['ringshard', 'floor']) expect(sampled(json, id)[server], id).toBeGreaterThan(0);
   for (const name of ['GET-c1', 'GET-16k', 'SET-256k'])
     expect(sampled(json, `plain/${name}/per-second`).floor, name).toBeGreaterThan(0);
 });
