@@ -30,38 +30,30 @@ export interface Traffic {
   readonly reads: number;
 }
 
-const SHARD_COUNTERS = {
+export interface Totals {
   /** Keyspace look-ups. */
-  hits: STAT_HITS,
-  misses: STAT_MISSES,
-  expired: STAT_EXPIRED,
-  expiredFields: STAT_EXPIRED_FIELDS,
-  compressions: STAT_COMPRESSIONS,
-  expansions: STAT_EXPANSIONS,
-  evicted: STAT_EVICTED,
+  hits: number;
+  misses: number;
+  expired: number;
+  expiredFields: number;
+  compressions: number;
+  expansions: number;
+  evicted: number;
   /** Requests that ran in slices. */
-  jobs: STAT_JOBS,
+  jobs: number;
   /** Blocks that compaction has moved. */
-  moved: STAT_MOVED,
+  moved: number;
   /** Items of flushed databases that were freed in the background. */
-  lazyFreed: STAT_LAZY_FREED,
-} as const;
-type ShardCounter = keyof typeof SHARD_COUNTERS;
-
-export type Totals = Readonly<
-  Record<
-    | ShardCounter
-    | 'commands'
-    | 'accepted'
-    | 'rejected'
-    | 'inputLimitClosed'
-    | 'outputLimitClosed'
-    | 'bytesIn'
-    | 'bytesOut'
-    | 'reads',
-    number
-  >
->;
+  lazyFreed: number;
+  commands: number;
+  accepted: number;
+  rejected: number;
+  inputLimitClosed: number;
+  outputLimitClosed: number;
+  bytesIn: number;
+  bytesOut: number;
+  reads: number;
+}
 
 export class Counters {
   readonly #ports: readonly ShardPort[];
@@ -89,8 +81,9 @@ export class Counters {
   /** Since the last reset. */
   totals(): Totals {
     const now = this.#now();
-    const names = Object.keys(now) as (keyof Totals)[];
-    return Object.fromEntries(names.map((name) => [name, now[name] - (this.#before?.[name] ?? 0)])) as Totals;
+    const before = this.#before;
+    if (before !== undefined) for (const name of Object.keys(now) as (keyof Totals)[]) now[name] -= before[name];
+    return now;
   }
 
   reset(): void {
@@ -98,10 +91,10 @@ export class Counters {
   }
 
   /** Commands and network bytes since startup. Not affected by `reset`. */
-  flow(): { readonly commands: number; readonly bytesIn: number; readonly bytesOut: number } {
-    const { in: bytesIn, out: bytesOut } = this.#traffic();
+  flow(): Pick<Totals, 'commands' | 'bytesIn' | 'bytesOut' | 'reads'> {
+    const { in: bytesIn, out: bytesOut, reads } = this.#traffic();
     const commands = this.sum(STAT_COMMANDS) + Number(this.#splitCommands[0]) + this.#stats.ownCalls;
-    return { commands, bytesIn, bytesOut };
+    return { commands, bytesIn, bytesOut, reads };
   }
 
   /** The data of this node's guests. Their host keeps it up to date. */
@@ -128,17 +121,44 @@ export class Counters {
   }
 
   #now(): Totals {
-    const shards = Object.entries(SHARD_COUNTERS).map(([name, offset]) => [name, this.sum(offset)]);
     const { accepted, rejected, inputLimitClosed, outputLimitClosed } = this.#clients;
-    const flow = this.flow();
-    const { reads } = this.#traffic();
-    return { ...Object.fromEntries(shards), ...flow, accepted, rejected, inputLimitClosed, outputLimitClosed, reads };
+    const { commands, bytesIn, bytesOut, reads } = this.flow();
+    return {
+      hits: this.sum(STAT_HITS),
+      misses: this.sum(STAT_MISSES),
+      expired: this.sum(STAT_EXPIRED),
+      expiredFields: this.sum(STAT_EXPIRED_FIELDS),
+      compressions: this.sum(STAT_COMPRESSIONS),
+      expansions: this.sum(STAT_EXPANSIONS),
+      evicted: this.sum(STAT_EVICTED),
+      jobs: this.sum(STAT_JOBS),
+      moved: this.sum(STAT_MOVED),
+      lazyFreed: this.sum(STAT_LAZY_FREED),
+      commands,
+      accepted,
+      rejected,
+      inputLimitClosed,
+      outputLimitClosed,
+      bytesIn,
+      bytesOut,
+      reads,
+    };
   }
 
   /** A counter STAT_... of all shards, since startup. */
   sum(offset: number): number {
     let sum = 0;
-    for (const { engine } of this.#ports) sum += Number(new BigUint64Array(engine.memory.buffer, STATS + offset, 1)[0]);
+    for (const { engine } of this.#ports) sum += readCounter(engine, offset);
     return sum;
+  }
+}
+
+/** A shard's thread may carry into the high word meanwhile. A view of 64 bits would have to be made for each memory. */
+function readCounter({ unsigned }: Engine, offset: number): number {
+  const at = (STATS + offset) >>> 2;
+  for (;;) {
+    const high = Atomics.load(unsigned, at + 1);
+    const low = Atomics.load(unsigned, at);
+    if (high === Atomics.load(unsigned, at + 1)) return high * 2 ** 32 + low;
   }
 }

@@ -26,7 +26,7 @@ export function memoryStats(server: RequestParts & StatsParts): MemoryStats {
     pages: sumOfShards(server, (exports) => exports.usedPages()) * PAGE + guestBytes,
     touched: server.ports.reduce((total, { residentPages }) => total + residentPages, 0) * PAGE + guestBytes,
     peak: server.sampler.peakBytes,
-    resident: process.memoryUsage.rss(),
+    resident: server.sampler.memory.resident,
     clients: server.clientMemory.current.total,
   };
 }

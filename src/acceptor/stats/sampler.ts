@@ -1,8 +1,12 @@
 /** Samples the counters periodically, to compute rates over the last 1.5 seconds and peak memory use. */
+import { totalmem } from 'node:os';
+import { performance } from 'node:perf_hooks';
 import type { Counters } from './counters.js';
 
 /** Rates are averaged over this many samples, as in Redis. */
 const SAMPLES = 16;
+/** Reading the process's memory costs as much as the rest of INFO. Redis samples it at this interval too. */
+const MEMORY_MS = 100;
 
 export interface Rates {
   readonly commandsPerSecond: number;
@@ -10,7 +14,7 @@ export interface Rates {
   readonly bytesOutPerSecond: number;
 }
 
-interface Sample extends ReturnType<Counters['flow']> {
+interface Sample extends Omit<ReturnType<Counters['flow']>, 'reads'> {
   /** Milliseconds. */
   readonly at: number;
 }
@@ -19,6 +23,7 @@ export class Sampler {
   readonly #counters: Counters;
   readonly #samples: Sample[] = [];
   #peakBytes = 0;
+  #memory = { resident: 0, system: 0, at: Number.NEGATIVE_INFINITY };
 
   constructor(counters: Counters) {
     this.#counters = counters;
@@ -47,6 +52,14 @@ export class Sampler {
       bytesInPerSecond: rate(({ bytesIn }) => bytesIn),
       bytesOutPerSecond: rate(({ bytesOut }) => bytesOut),
     };
+  }
+
+  /** The bytes of the process's resident memory, and of the machine's memory. */
+  get memory(): { readonly resident: number; readonly system: number } {
+    const at = performance.now();
+    if (at - this.#memory.at >= MEMORY_MS)
+      this.#memory = { resident: process.memoryUsage.rss(), system: totalmem(), at };
+    return this.#memory;
   }
 
   /** The largest data size seen in any sample. */

@@ -3,18 +3,20 @@
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
 import type { Environment } from '../../../acceptor/environment.js';
+import type { PubSubParts } from '../../../acceptor/pubsub/parts.js';
 import type { StatsParts } from '../../../acceptor/stats/parts.js';
 import type { BlockingParts } from '../../blocking/blocking.js';
 import type { WatchParts } from '../../transactions/watches.js';
 import type { Fields, Section } from './section.js';
 
-type Parts = Environment & ClientParts & TrackingParts & StatsParts & BlockingParts & WatchParts;
+type Parts = Environment & ClientParts & TrackingParts & StatsParts & BlockingParts & WatchParts & PubSubParts;
 
 function fields(server: Parts): Fields {
-  const { clients, clientMemory, config, blocked, blocking, tracking } = server;
+  const { clients, clientMemory, config, blocked, blocking, tracking, watches, pubsub } = server;
   const { mostInput, mostOutput } = clientMemory.current;
   let [subscribed, watching] = [0, 0];
-  for (const { isSubscribed, watcher } of clients) {
+  const mayBeAny = watches.size + pubsub.count('channel') + pubsub.count('pattern') + pubsub.count('shard') !== 0;
+  for (const { isSubscribed, watcher } of mayBeAny ? clients : []) {
     if (isSubscribed) subscribed++;
     if (watcher !== undefined && watcher.keys.length !== 0) watching++;
   }
@@ -28,7 +30,7 @@ function fields(server: Parts): Fields {
     tracking_clients: tracking.clients,
     pubsub_clients: subscribed,
     watching_clients: watching,
-    total_watched_keys: server.watches.size,
+    total_watched_keys: watches.size,
     total_blocking_keys: blocking.keys.total,
     total_blocking_keys_on_nokey: blocking.keys.withGroupReaders,
   };

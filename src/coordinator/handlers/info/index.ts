@@ -17,7 +17,6 @@ import { Verbatim } from '../../../rings/messages/value.js';
 import type { BlockingParts } from '../../blocking/blocking.js';
 import type { LeaderlessParts } from '../../leaderless/leaderless.js';
 import { knownNames } from '../../request/arguments.js';
-import { inSlices } from '../../request/in-slices.js';
 import type { SearchParts } from '../../search/indexes.js';
 import { announcedRole } from '../../topology/announced-role.js';
 import type { ClusterParts } from '../../topology/parts.js';
@@ -41,7 +40,7 @@ import { PERSISTENCE } from './persistence.js';
 import { RAFT } from './raft.js';
 import { REPLICATION } from './replication.js';
 import { RINGSHARD } from './ringshard.js';
-import { type Fields, renderSections, type Section, selectSections } from './section.js';
+import { type Section, SectionText, selectSections } from './section.js';
 import { SERVER } from './server.js';
 import { STATS } from './stats.js';
 
@@ -88,16 +87,29 @@ export const SECTIONS: readonly Section<InfoParts>[] = [
   PAXOS,
 ];
 
-function* info({ server, client, connection, words }: CommandContext<InfoParts>): Steps<Answer> {
-  const sections: { readonly title: string; readonly fields: Fields }[] = [];
-  const names = yield* knownNames(words, (name) => selectSections([name], SECTIONS).length !== 0);
-  const database = server.acceptor.records.database(connection);
-  for (const { title, fields } of selectSections(names, SECTIONS)) {
-    const role = announcedRole(server.config.current, client);
-    sections.push({ title, fields: fields(server, connection.socket, role, database) });
-    yield;
-  }
-  return new Verbatim(renderSections(sections));
+const TEXTS = new Map(SECTIONS.map((section) => [section, new SectionText(section.title)]));
+const DEFAULT_SECTIONS = selectSections([], SECTIONS);
+
+function textOf({ server, client, connection }: CommandContext<InfoParts>, section: Section<InfoParts>): string {
+  const role = announcedRole(server.config.current, client);
+  const fields = section.fields(server, connection.socket, role, server.acceptor.records.database(connection));
+  return (TEXTS.get(section) as SectionText).render(fields);
 }
 
-export const INFO_HANDLERS: Handlers<InfoParts> = { info: inSlices(info) };
+function* namedSections(context: CommandContext<InfoParts>): Steps<Answer> {
+  const texts: string[] = [];
+  const names = yield* knownNames(context.words, (name) => selectSections([name], SECTIONS).length !== 0);
+  for (const section of selectSections(names, SECTIONS)) {
+    // The default sections together take less than a slice.
+    if (!section.isDefault) yield;
+    texts.push(textOf(context, section));
+  }
+  return new Verbatim(texts.join('\r\n'));
+}
+
+export const INFO_HANDLERS: Handlers<InfoParts> = {
+  info: (context) =>
+    context.args.length === 0
+      ? new Verbatim(DEFAULT_SECTIONS.map((section) => textOf(context, section)).join('\r\n'))
+      : context.server.slices.run(namedSections(context), context),
+};

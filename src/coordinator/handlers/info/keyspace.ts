@@ -15,8 +15,10 @@ function fields({ config, ports, replication }: Parts): Fields {
     let keys = database === paxos?.database ? paxos.registers : 0;
     let expires = 0;
     let hashes = 0;
-    for (const { exports } of ports.map(({ engine }) => engine)) {
+    for (const { engine } of ports) {
+      const { exports } = engine;
       keys += exports.keysIn(database) >>> 0;
+      if (keys === 0) continue;
       expires += exports.volatileKeysIn(database) >>> 0;
       hashes += exports.expiringHashesIn(database) >>> 0;
     }

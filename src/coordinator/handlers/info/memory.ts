@@ -4,10 +4,9 @@
  * pages.
  */
 
-import { totalmem } from 'node:os';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
-import { type MemoryStats, memoryStats, sumOfShards } from '../../../acceptor/stats/memory-stats.js';
+import { memoryStats, sumOfShards } from '../../../acceptor/stats/memory-stats.js';
 import type { StatsParts } from '../../../acceptor/stats/parts.js';
 import { humanBytes } from '../../../base/human-bytes.js';
 import { policyOf } from '../../../config/index.js';
@@ -21,11 +20,10 @@ type Parts = Environment & RequestParts & StatsParts & ScriptParts & FunctionPar
 /** Job queues check `maxmemory_policy`, so it is that of their database. */
 function fields(server: Parts, _asker?: unknown, _role?: unknown, database?: number): Fields {
   const { config, counters, scripts, libraries } = server;
-  const memory = memoryStats(server);
-  const { used, peak, resident, clients } = memory;
+  const { used, peak, resident, clients, pages: active, touched } = memoryStats(server);
   const sources = scripts.cache.bytes + libraries.bytes;
   const saved = sumOfShards(server, (exports) => exports.savedBytes());
-  const system = totalmem();
+  const { system } = server.sampler.memory;
   const { maxmemory, maxmemoryPolicy } = config.current;
   return {
     used_memory: used,
@@ -57,7 +55,15 @@ function fields(server: Parts, _asker?: unknown, _role?: unknown, database?: num
     maxmemory,
     maxmemory_human: humanBytes(maxmemory),
     maxmemory_policy: database === undefined ? maxmemoryPolicy : policyOf(config.current, database),
-    ...allocatorFields(memory),
+    allocator_allocated: used,
+    allocator_active: active,
+    allocator_resident: touched,
+    allocator_frag_ratio: ratio(active, used),
+    allocator_frag_bytes: active - used,
+    allocator_rss_ratio: ratio(touched, active),
+    allocator_rss_bytes: touched - active,
+    rss_overhead_ratio: ratio(resident, touched),
+    rss_overhead_bytes: resident - touched,
     mem_fragmentation_ratio: ratio(resident, used),
     mem_fragmentation_bytes: resident - used,
     mem_not_counted_for_evict: 0,
@@ -77,20 +83,6 @@ function fields(server: Parts, _asker?: unknown, _role?: unknown, database?: num
     active_defrag_running: 0,
     lazyfree_pending_objects: sumOfShards(server, (exports) => exports.garbageKeys()),
     lazyfreed_objects: counters.totals().lazyFreed,
-  };
-}
-
-function allocatorFields({ used, pages: active, touched, resident }: MemoryStats): Fields {
-  return {
-    allocator_allocated: used,
-    allocator_active: active,
-    allocator_resident: touched,
-    allocator_frag_ratio: ratio(active, used),
-    allocator_frag_bytes: active - used,
-    allocator_rss_ratio: ratio(touched, active),
-    allocator_rss_bytes: touched - active,
-    rss_overhead_ratio: ratio(resident, touched),
-    rss_overhead_bytes: resident - touched,
   };
 }
 

@@ -14,24 +14,24 @@ import type { Fields, Section } from './section.js';
 
 type Parts = Environment & Lifecycle & ClusterParts;
 
+const NO_ID = '0'.repeat(40);
+
 function fields(server: Parts, asker?: Asker, role?: AnnouncedRole): Fields {
   const { config, runId, cluster } = server;
   const topology = cluster.isEnabled && role === undefined ? cluster.topology(asker) : undefined;
   const offset = cluster.status?.commitIndex ?? 0;
-  return {
-    ...(topology === undefined || topology.self.isLeader
-      ? masterFields(topology)
-      : replicaFields(topology, cluster.status)),
+  const isMaster = topology === undefined || topology.self.isLeader;
+  return Object.assign(isMaster ? masterFields(topology) : replicaFields(topology, cluster.status), {
     master_failover_state: 'no-failover',
     master_replid: cluster.shardId === '' ? runId : cluster.shardId,
-    master_replid2: '0'.repeat(40),
+    master_replid2: NO_ID,
     master_repl_offset: offset,
     second_repl_offset: -1,
     repl_backlog_active: 0,
     repl_backlog_size: config.current.replBacklogSize,
     repl_backlog_first_byte_offset: 0,
     repl_backlog_histlen: 0,
-  };
+  });
 }
 
 function masterFields(topology: Topology | undefined): Fields {

@@ -29,12 +29,40 @@ export function selectSections<S extends Selectable>(words: readonly string[], s
   );
 }
 
-/** INFO's text: a line for each field, and an empty one between sections. */
-export function renderSections(sections: readonly { readonly title: string; readonly fields: Fields }[]): string {
-  return sections
-    .map(({ title, fields }) => {
-      const lines = Object.entries(fields).flatMap(([name, value]) => [value].flat().map((one) => `${name}:${one}`));
-      return [`# ${title}`, ...lines].map((line) => `${line}\r\n`).join('');
-    })
-    .join('\r\n');
+/** A section's text. Some sites ask on every page, and most fields keep their values, so their lines are kept. */
+export class SectionText {
+  readonly #title: string;
+  readonly #names: string[] = [];
+  readonly #values: Fields[string][] = [];
+  readonly #lines: string[] = [];
+  #text: string;
+
+  constructor(title: string) {
+    this.#title = `# ${title}\r\n`;
+    this.#text = this.#title;
+  }
+
+  /** A list that has been passed must not change afterwards. */
+  render(fields: Fields): string {
+    const [names, values, lines] = [this.#names, this.#values, this.#lines];
+    let count = 0;
+    let isSame = true;
+    for (const name in fields) {
+      const value = fields[name] as Fields[string];
+      const at = count++;
+      if (at < lines.length && names[at] === name && values[at] === value) continue;
+      isSame = false;
+      names[at] = name;
+      values[at] = value;
+      lines[at] = linesOf(name, value);
+    }
+    if (isSame && count === lines.length) return this.#text;
+    lines.length = count;
+    this.#text = this.#title + lines.join('');
+    return this.#text;
+  }
+}
+
+function linesOf(name: string, value: Fields[string]): string {
+  return typeof value === 'object' ? value.map((one) => linesOf(name, one)).join('') : `${name}:${value}\r\n`;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { SECTIONS } from '../../../../../src/coordinator/handlers/info/index.js';
-import { renderSections, selectSections } from '../../../../../src/coordinator/handlers/info/section.js';
+import { SectionText, selectSections } from '../../../../../src/coordinator/handlers/info/section.js';
 
 /** The default sections of Redis 7.2. */
 const DEFAULT = [
@@ -49,17 +49,15 @@ describe('selectSections', () => {
   });
 });
 
-describe('renderSections', () => {
-  it('writes titles and fields, with an empty line in between', () => {
-    const text = renderSections([
-      { title: 'A', fields: { x: 1, y: 'two' } },
-      { title: 'B', fields: {} },
-      { title: 'C', fields: { z: 0 } },
-    ]);
-    expect(text).toBe('# A\r\nx:1\r\ny:two\r\n\r\n# B\r\n\r\n# C\r\nz:0\r\n');
-  });
-
-  it('writes nothing for no sections', () => {
-    expect(renderSections([])).toBe('');
-  });
+it('renders the present fields of a section, whatever it had before', () => {
+  const cases = [
+    [{}, ''],
+    [{ x: 1 }, 'x:1\r\n'],
+    [{ y: 1 }, 'y:1\r\n'],
+    [{ x: 1, y: 'two' }, 'x:1\r\ny:two\r\n'],
+    [{ x: 2, y: ['a', 'b'] }, 'x:2\r\ny:a\r\ny:b\r\n'],
+  ] as const;
+  const text = new SectionText('A');
+  for (const [fields, lines] of cases.flatMap((first) => cases.flatMap((second) => [first, second])))
+    expect(text.render(fields)).toBe(`# A\r\n${lines}`);
 });
