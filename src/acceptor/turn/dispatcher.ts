@@ -79,6 +79,7 @@ export class Dispatcher {
   /** The rings take turns at being drained first. */
   #lastDrained = 0;
   #feeds: (() => void)[] = [];
+  readonly #afterTurn: (() => void)[] = [];
   /** Connections held until the rings have space. */
   #waitingForSpace: Connection[] = [];
   /** Dispatches per lane, counted once per shard and turn, for INFO. */
@@ -138,6 +139,12 @@ export class Dispatcher {
     this.#schedule();
   }
 
+  /** Calls `run` once after the next scheduled turn, which is sooner and cheaper than a `setImmediate` of its own. */
+  afterTurn(run: () => void): void {
+    this.#afterTurn.push(run);
+    this.#schedule();
+  }
+
   /** Call before a socket read is handled. If it returns true, no earlier input waits, and `endLoneRead` must follow. */
   beginsLoneRead(): boolean {
     this.#isInLoneRead = this.#loneReads.noteRead() && !this.#scheduled && this.#feeds.length === 0;
@@ -147,7 +154,7 @@ export class Dispatcher {
   /** Runs the turn that the read has asked for. */
   endLoneRead(): void {
     this.#isInLoneRead = false;
-    if (this.#scheduled || this.#feeds.length !== 0) this.#begin();
+    if (this.#scheduled || this.#feeds.length !== 0 || this.#afterTurn.length !== 0) this.#begin();
   }
 
   #schedule(): void {
@@ -161,6 +168,7 @@ export class Dispatcher {
     this.#loneReads.noteTurn();
     this.readFeeds();
     this.turn();
+    for (let left = this.#afterTurn.length; left > 0; left--) this.#afterTurn.shift()?.();
     // A feed added by another feed could not schedule a turn, because `#scheduled` was still set.
     if (this.#feeds.length !== 0) this.#schedule();
   };

@@ -8,6 +8,7 @@
 import type { Socket } from 'node:net';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import { Fifo } from '../../../base/fifo.js';
+import { PlainSocket } from '../../../base/socket/plain-socket.js';
 import { abort } from '../links/dial.js';
 import type { Wait } from '../links/silence.js';
 import type { Forwarded } from './forwarded.js';
@@ -18,13 +19,16 @@ const TRIES_MAX = 3;
 /** Other requests should not queue behind a reply of this size. */
 const LONG_REPLY = 4 * 1024 * 1024;
 
-/** While reads are on their way to a node that has answered within this time, later requests gather for one write. */
+/** Fewer requests than this in one turn mean a light load, under which none waits for others. */
+const BUSY_MIN = 4;
+/** While many reads are on their way to a node that has answered within this time, later requests gather for one write. */
 const NEAR_MS = 2;
-/** Several requests leave after a turn that has brought no more, or after this time. A single one leaves at once. */
+/** Many requests leave after a turn that has brought no more, or after this time. */
 const LINGER_MS = 0.5;
 
 export interface RelayHost {
   readonly elapsed: () => number;
+  readonly afterTurn: (run: () => void) => void;
   readonly protocol: number;
   /** Resolves to undefined if no node of the group can be reached. */
   readonly connect: () => Promise<Socket | undefined>;
@@ -36,6 +40,8 @@ export interface RelayHost {
 export class Relay {
   readonly #host: RelayHost;
   #socket: Socket | undefined;
+  /** The same without its stream, unless it has TLS. */
+  #plain: PlainSocket | undefined;
   #ends: ReplyEnds;
   #unsent: Forwarded[] = [];
   #sent = new Fifo<Forwarded>();
@@ -48,8 +54,8 @@ export class Relay {
   #dueAt = 0;
   #isRetired = false;
   #hangsUp = false;
-  /** When the relay last began to wait for replies, and how long it waited the time before. */
-  #sentAt = 0;
+  /** When the relay began to wait for many replies, and how long it waited the time before. */
+  #sentAt: number | undefined;
   #roundTripMs = 0;
   /**
    * New requests wait for the replies in flight (NEAR_MS): a round trip costs both nodes more than a hundred requests
@@ -91,13 +97,14 @@ export class Relay {
   #flushSoon(): void {
     if (this.#isFlushing) return;
     this.#isFlushing = true;
-    this.#counted = 1;
-    this.#dueAt = this.#host.elapsed() + LINGER_MS;
-    setImmediate(this.#flush);
+    this.#counted = 0;
+    this.#host.afterTurn(this.#flush);
   }
 
   readonly #flush = (): void => {
-    if (this.#unsent.length > this.#counted && this.#host.elapsed() < this.#dueAt) {
+    const isGrowing = this.#unsent.length >= BUSY_MIN && this.#unsent.length > this.#counted;
+    if (isGrowing && this.#counted === 0) this.#dueAt = this.#host.elapsed() + LINGER_MS;
+    if (isGrowing && this.#host.elapsed() < this.#dueAt) {
       this.#counted = this.#unsent.length;
       setImmediate(this.#flush);
       return;
@@ -113,6 +120,7 @@ export class Relay {
     if (this.isClosed) socket?.destroy();
     else if (socket !== undefined && !socket.destroyed) {
       this.#socket = socket;
+      this.#plain = 'encrypted' in socket ? undefined : new PlainSocket(socket);
       this.#ends = replyEnds(this.#host.protocol);
       this.#begun = 0;
       this.#traffic = -1;
@@ -135,13 +143,14 @@ export class Relay {
       return;
     }
     if (queue.length === 0) return;
-    if (this.#sent.size === 0) this.#sentAt = this.#host.elapsed();
-    this.#gathers = this.#sent.size === 0 && this.#roundTripMs < NEAR_MS && !queue.some(({ writes }) => writes);
+    const isBusy = this.#sent.size === 0 && queue.length >= BUSY_MIN;
+    if (isBusy) this.#sentAt = this.#host.elapsed();
+    this.#gathers = isBusy && this.#roundTripMs < NEAR_MS && !queue.some(({ writes }) => writes);
     for (const forwarded of queue) {
       forwarded.tries++;
       this.#sent.push(forwarded);
     }
-    writeRequests(socket, queue);
+    writeRequests(socket, this.#plain, queue);
     if (this.#hangsUp) this.hangUp();
   }
 
@@ -167,7 +176,8 @@ export class Relay {
       if (forwarded.isDone || at === bytes.length) forwarded.flush();
     }
     if (this.#sent.size !== 0) return;
-    this.#roundTripMs = this.#host.elapsed() - this.#sentAt;
+    if (this.#sentAt !== undefined) this.#roundTripMs = this.#host.elapsed() - this.#sentAt;
+    this.#sentAt = undefined;
     this.#gathers = false;
     if (this.#unsent.length !== 0) this.#flushSoon();
     this.#closeIfDone();
@@ -257,11 +267,13 @@ export class Relay {
 
 /** A longer chunk is not copied to save a write. */
 const JOINED_MAX = 16 * 1024;
+/** Up to this size, a Buffer from Node's pool costs less than a write through the stream. */
+const DIRECT_MAX = 1024;
 /** Far below the longest string. */
 const TEXT_MAX = 1024 ** 2;
 
 /** Writes the unanswered part of the queue to a link, in as few writes as their sizes allow. */
-function writeRequests(socket: Socket, queue: readonly Forwarded[]): void {
+function writeRequests(socket: Socket, plain: PlainSocket | undefined, queue: readonly Forwarded[]): void {
   let text = '';
   const flush = (): void => {
     if (text !== '') socket.write(text, 'latin1');
@@ -282,5 +294,7 @@ function writeRequests(socket: Socket, queue: readonly Forwarded[]): void {
     if (typeof requests === 'string') add(requests);
     else for (const chunk of requests) add(chunk);
   }
-  flush();
+  const isShort = text !== '' && text.length <= DIRECT_MAX && socket.writableLength === 0;
+  if (isShort && plain !== undefined) plain.write(Buffer.from(text, 'latin1'));
+  else flush();
 }

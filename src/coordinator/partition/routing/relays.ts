@@ -8,18 +8,17 @@ import type { User } from '../../../acceptor/acl/user.js';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import type { ConnectionRecords } from '../../../acceptor/connection/connection-records.js';
-import type { Environment } from '../../../acceptor/environment.js';
 import { abort, ticketOf } from '../links/dial.js';
 import type { Links } from '../links/links.js';
 import type { BrokenLink } from '../links/outcomes.js';
 import type { Wait } from '../links/silence.js';
 import { type ClusterMap, findGroup, type GroupId } from '../protocol/map.js';
-import { Relay } from './relay.js';
+import { Relay, type RelayHost } from './relay.js';
 
 /** A spare relay is closed after this long. */
 const SPARE_MS = 10_000;
 
-export interface RelaysOptions extends Pick<Environment, 'elapsed'> {
+export interface RelaysOptions extends Pick<RelayHost, 'elapsed' | 'afterTurn'> {
   readonly links: Links;
   readonly records: ConnectionRecords;
   /** Called when shared relays have been replaced, so that a client's next requests could overtake its earlier ones. */
@@ -151,6 +150,7 @@ export class Relays {
   #open(group: GroupId, settings: readonly Word[], onLongReply?: () => void): Relay {
     const relay: Relay = new Relay({
       elapsed: this.#options.elapsed,
+      afterTurn: this.#options.afterTurn,
       protocol: settings[0] as number,
       connect: async () =>
         this.#destination(group).isDown ? undefined : this.#connect(group, settings, () => relay.wait),

@@ -70,6 +70,7 @@ export class Routing {
       ...server,
       records,
       links: groups.links,
+      afterTurn: (run) => server.dispatcher.afterTurn(run),
       onReplaced: () => this.#forwarder.fence(),
     });
     this.#server = server;

@@ -57,6 +57,7 @@ function setUp(reachable = Number.POSITIVE_INFINITY, outcomes = Promise.resolve(
   const relay = new Relay({
     protocol: PROTOCOL_RESP2,
     elapsed: () => 0,
+    afterTurn: queueMicrotask,
     connect,
     onLongReply,
     awaitOutcomes: () => outcomes,
@@ -99,6 +100,23 @@ test('after a break, asks again only the reads that no write of their client fol
   second.say(':7\r\n$2\r\no');
   second.say('k\r\n:3\r\n');
   expect([reads, before, writes]).toEqual([[':1\r\n', '$2\r\nok\r\n', ':3\r\n'], [DOWN], [DOWN, UNKNOWN, ':7\r\n']]);
+});
+
+test('lets a request wait for others only behind many', async () => {
+  const { send, peer } = setUp();
+  send('a');
+  const other = await peer(0);
+  for (const letter of 'bc') send(letter);
+  await Promise.resolve();
+  expect(other.received).toBe('abc');
+  other.say(':1\r\n'.repeat(3));
+  for (const letter of 'defg') send(letter);
+  await waitFor(() => other.received === 'abcdefg');
+  send('h');
+  await new Promise(setImmediate);
+  expect(other.received).toBe('abcdefg');
+  other.say(':1\r\n'.repeat(4));
+  await waitFor(() => other.received === 'abcdefgh');
 });
 
 test('holds the error and the later requests of a writer while its write may still take effect', async () => {
