@@ -90,7 +90,7 @@ export { locateFrame, setRoutes } from "./wire/owners";
 export { takeForwarded } from "./wire/forward";
 export { routeParked } from "./wire/unpark";
 export { setMonitored } from "./wire/monitor";
-export { claimExternal } from "./wire/request";
+export { claimExternal, reservedBytes, reserveExternal } from "./wire/request";
 export { frameResp } from "./wire/resp-framer";
 export { beginScripts, frameBurst, peekScripts, scriptsEnd } from "./wire/burst-framer";
 export { beginQueue, freeQueue, setMayBeFull } from "./wire/queue";

@@ -19,7 +19,6 @@ export class Client {
   readonly id: number;
   readonly connection: Connection;
   readonly address: string;
-  readonly localAddress: string;
   /** Connect time on the monotonic clock. */
   readonly since: number;
   name = '';
@@ -73,6 +72,12 @@ export class Client {
   /** The connection came from this machine. */
   isLocal: boolean;
 
+  /** It costs a system call, and is seldom needed. */
+  get localAddress(): string {
+    const { socket } = this.connection;
+    return addressText(socket, socket.localAddress, socket.localPort);
+  }
+
   get user(): string {
     return textOf(this.connection.user?.name ?? DEFAULT_USER);
   }
@@ -92,7 +97,6 @@ export class Client {
     this.connection = connection;
     this.since = now;
     this.address = addressText(socket, socket.remoteAddress, socket.remotePort);
-    this.localAddress = addressText(socket, socket.localAddress, socket.localPort);
     this.isLocal = isLocal(socket);
   }
 }

@@ -361,6 +361,12 @@ export class Connection {
     return this.exchanges.length !== 0 || this.input !== undefined || this.#output.pending !== 0;
   }
 
+  /** Whether all its requests have been answered, and the socket has passed on all output. */
+  get isSettled(): boolean {
+    const isWorking = this.isBusy || this.isHeld || this.isInCommand || this.staged !== 0;
+    return !isWorking && this.beforeSend === undefined && !this.#output.isLate;
+  }
+
   /** Bytes of replies that wait for earlier ones, or for those of other shards. */
   get heldBytes(): number {
     let bytes = 0;

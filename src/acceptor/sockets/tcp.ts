@@ -11,7 +11,7 @@ import { type AddressInfo, createServer, type ListenOptions, type Server, type S
 import type { TLSSocket } from 'node:tls';
 import type { ClientSocket } from '../../base/socket/client-socket.js';
 import { PlainSocket } from '../../base/socket/plain-socket.js';
-import { takeOver } from '../../base/socket/take-over.js';
+import { asReadBuffer, takeOver } from '../../base/socket/take-over.js';
 import { RUNTIME } from '../../base/system/runtime.js';
 import type { Connection } from '../connection/connection.js';
 import { MEASURE_ON_DEMAND_MAX } from '../connection/output-limit.js';
@@ -73,6 +73,7 @@ interface Opened {
 
 /** A client yields after this many long reads in a row that filled their buffer: Node.js would make up to 32. */
 const LONG_READS_MAX = 4;
+const LONG_READ_BYTES = 256 * 1024;
 
 /** Bun ignores `allowHalfOpen` on a socket that exists already. */
 const HALF_OPEN = { allowHalfOpen: RUNTIME === 'Bun' };
@@ -239,27 +240,27 @@ export class TcpListener {
 
   #openPlain(accepted: Socket): Opened {
     const usual = this.#bounceBuffer.bytes.subarray(0, this.#readBytes);
-    let next = usual;
+    let next: Uint8Array = usual;
     let longReads = 0;
     const callback = (length: number): boolean => {
-      this.#read(opened, length);
-      longReads = length > usual.length && length === next.length ? longReads + 1 : 0;
-      if (longReads >= LONG_READS_MAX) opened.connection.yieldToOthers();
-      next = length < usual.length && next === usual ? usual : this.#nextBuffer(opened.connection, usual);
+      const { connection } = opened;
+      if (next === usual) this.#read(opened, length);
+      else {
+        this.#acceptor.shortReads.run();
+        this.#readLong(connection, next.subarray(), length);
+      }
+      if (length < usual.length && next === usual) return true;
+      // Memory is set aside only in proportion to what the client has sent.
+      const expected = Math.min(length * 4, this.#acceptor.intake.readBytes(this.#opened.size, LONG_READ_BYTES));
+      const space = this.#acceptor.argumentSpace(connection, expected);
+      if (length < next.length) longReads = 0;
+      else if (next !== usual && ++longReads % LONG_READS_MAX === 0) connection.yieldToOthers();
+      next = space === undefined ? usual : asReadBuffer(space);
       return true;
     };
     const socket = takeOver(accepted, { buffer: () => next, callback }) ?? accepted;
     const opened = this.#open(socket, new PlainSocket(socket));
     return opened;
-  }
-
-  /** The rest of a long argument comes in larger reads, which hold no more of later requests than a usual one. */
-  #nextBuffer(connection: Connection, usual: Buffer): Buffer {
-    const { intake, records } = this.#acceptor;
-    const { bytes } = this.#bounceBuffer;
-    const outstanding = connection.input === undefined ? records.outstanding(connection) : 0;
-    const size = Math.min(usual.length + outstanding, intake.readBytes(this.#opened.size, bytes.length));
-    return size > usual.length ? bytes.subarray(0, size) : usual;
   }
 
   #openOnThread(socket: ThreadSocket): Opened {
@@ -286,8 +287,8 @@ export class TcpListener {
   }
 
   #readNow(opened: Opened, length: number): void {
-    if (length > READ_BYTES || this.#acceptor.records.outstanding(opened.connection) !== 0) {
-      this.#readLong(opened.connection, length);
+    if (this.#acceptor.records.outstanding(opened.connection) !== 0) {
+      this.#readLong(opened.connection, this.#bounceBuffer.bytes, length);
     } else {
       this.#bounceBuffer.pass(length);
       this.#received(opened, length);
@@ -295,8 +296,7 @@ export class TcpListener {
   }
 
   /** The bytes of a long argument bypass the engine's read buffer. */
-  #readLong(connection: Connection, length: number): void {
-    const { bytes } = this.#bounceBuffer;
+  #readLong(connection: Connection, bytes: Uint8Array, length: number): void {
     this.#countRead(length);
     const taken = this.#acceptor.continueArgument(connection, bytes, length);
     this.#bounceBuffer.passAll(bytes.subarray(taken, length), (part) => {
@@ -341,7 +341,9 @@ export class TcpListener {
     };
     const end = (): void => {
       this.#acceptor.shortReads.run();
-      this.#options.ended(connection);
+      // The kernel still sends what it has. Other runtimes have buffers of their own.
+      if (RUNTIME === 'Node.js' && client instanceof PlainSocket && connection.isSettled) drop();
+      else this.#options.ended(connection);
     };
     const close = (): void => {
       if (!this.#opened.has(connection)) return;
@@ -353,7 +355,7 @@ export class TcpListener {
       else this.#silent.delete(opened);
     };
     // 'close' comes only after the other sockets have been read, whose requests must find this client gone.
-    const failed = (): void => {
+    const drop = (): void => {
       socket.destroy();
       if (!this.#opened.has(connection)) return;
       this.#acceptor.shortReads.run();
@@ -372,7 +374,7 @@ export class TcpListener {
     this.#opened.set(connection, opened);
     if (!isAdmitted) this.#silent.add(opened);
     if (client instanceof PlainSocket) this.#options.threads.kept++;
-    (socket as EventEmitter).on('error', failed).on('data', data).on('end', end).on('close', close);
+    (socket as EventEmitter).on('error', drop).on('data', data).on('end', end).on('close', close);
     if (connection.isHeld && !connection.isWatched) socket.pause();
     else socket.resume();
     return opened;

@@ -131,7 +131,7 @@ export class Acceptor {
     else if (connection.exchanges.length === 0 && this.unframed(connection) === 0) connection.endAfterReply();
   }
 
-  /** Handles a disconnect. */
+  /** Handles a disconnect. The socket must not be read again, because this frees its `argumentSpace`. */
   close(connection: Connection): void {
     if (connection.closed) return;
     connection.closed = true;
@@ -169,6 +169,11 @@ export class Acceptor {
   /** See `Framing.received`. */
   received(connection: Connection, length: number): void {
     this.#framing.received(connection, length);
+  }
+
+  /** See `Framing.argumentSpace`. */
+  argumentSpace(connection: Connection, expected: number): Uint8Array | undefined {
+    return this.#framing.argumentSpace(connection, expected);
   }
 
   /** See `Framing.continueArgument`. */

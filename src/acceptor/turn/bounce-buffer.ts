@@ -1,14 +1,12 @@
 /**
- * Copies socket input into the engine's read buffer, for framing.ts to frame. The engine can read only its own memory,
- * which is shared. Node.js supports reads only into unshared memory, and Node.js 26 throws otherwise.
+ * Copies socket input into the engine's read buffer, for framing.ts to frame. Sockets do not read into that buffer
+ * themselves, because earlier reads (short-reads.ts) may have to pass through it first.
  */
 import { copyBytes, copyWords, WORDS_MOST } from '../../shards/wasm/copy.js';
 
 /** Reads of more than one block and up to BLOCKS_MOST are copied in whole blocks, through views that are made once. */
 const BLOCK = 128;
 const BLOCKS_MOST = 32;
-/** Maximum size of a read that continues a long argument. */
-const LONG_READ_BYTES = 256 * 1024;
 
 export class BounceBuffer {
   /** For Node.js to read into. */
@@ -21,7 +19,7 @@ export class BounceBuffer {
 
   /** `target` is the engine's read buffer. Its offset and length must be multiples of 8. */
   constructor(target: Uint8Array) {
-    this.bytes = Buffer.allocUnsafeSlow(LONG_READ_BYTES);
+    this.bytes = Buffer.allocUnsafeSlow(target.length);
     this.words = new BigInt64Array(this.bytes.buffer);
     this.#blocks = Array.from({ length: BLOCKS_MOST + 1 }, (_, blocks) => this.bytes.subarray(0, blocks * BLOCK));
     this.#target = target;

@@ -161,6 +161,19 @@ export class Framing {
   }
 
   /**
+   * Where the next bytes of a long argument belong, for a socket to read them there. It is valid until the connection's
+   * next input is framed, or its socket is closed. The bytes must then go through `continueArgument`.
+   */
+  argumentSpace(connection: Connection, expected: number): Uint8Array | undefined {
+    // Input that waits would be framed before the read, and could free the space.
+    if (connection.closed || connection.input !== undefined) return undefined;
+    const { exports, bytes } = this.#engine;
+    const record = exports.recordOf(connection.id) >>> 0;
+    const start = exports.reserveExternal(record, expected) >>> 0;
+    return start === 0 ? undefined : bytes.subarray(start, start + exports.reservedBytes(record));
+  }
+
+  /**
    * Copies the start of a read straight to the long argument that it continues. Returns how many of the first `length`
    * bytes it took. The rest, which includes the argument's end, must go through `received`.
    */
@@ -175,7 +188,8 @@ export class Framing {
       const to = exports.claimExternal(record, length - taken) >>> 0;
       if (to === 0) break;
       const end = outstanding - records.outstanding(connection);
-      copyBytes(this.#engine.bytes, to, bytes, taken, end - taken);
+      const isInPlace = bytes.buffer === this.#engine.bytes.buffer && bytes.byteOffset + taken === to;
+      if (!isInPlace) copyBytes(this.#engine.bytes, to, bytes, taken, end - taken);
       taken = end;
     }
     this.#noteRead(connection);

@@ -165,16 +165,28 @@ export function appendExternal(connection: usize, from: usize, bytes: u32, left:
   return true;
 }
 
+/** The address for the next bytes of the open external argument, or 0 if the framer must go on. */
+export function reserveExternal(connection: usize, expected: u32): usize {
+  const left = load<u32>(connection, CONN_BYTES_LEFT);
+  if (!isExternalOpen(connection) || left <= UNCLAIMED) return 0;
+  const chunk = chunkWithSpace(connection, left, expected);
+  return chunk == 0 ? 0 : use(chunk, 0);
+}
+
+/** How many bytes fit at the address from `reserveExternal`. None of them can belong to a later argument. */
+export function reservedBytes(connection: usize): u32 {
+  return min(spaceIn(load<u32>(connection, CONN_CHUNK)), load<u32>(connection, CONN_BYTES_LEFT));
+}
+
 /**
  * Extends the open external argument by up to `arrived` bytes, which the host then copies to the returned address. It
  * sees their number by how CONN_BYTES_LEFT has fallen. Returns 0 if the framer must go on: the argument is nearly
  * complete, or has hit a limit.
  */
 export function claimExternal(connection: usize, arrived: u32): usize {
+  if (reserveExternal(connection, arrived) == 0) return 0;
   const left = load<u32>(connection, CONN_BYTES_LEFT);
-  if (!isExternalOpen(connection) || left <= UNCLAIMED) return 0;
-  const chunk = chunkWithSpace(connection, left, arrived);
-  if (chunk == 0) return 0;
+  const chunk: usize = load<u32>(connection, CONN_CHUNK);
   const part = min(min(arrived, left - UNCLAIMED), spaceIn(chunk));
   store<u32>(connection, left - part, CONN_BYTES_LEFT);
   return use(chunk, part);

@@ -262,6 +262,8 @@ export interface EngineExports
   frameMemcached(connection: number, id: number, start: number, end: number, replies: number): number;
   /** Makes space for the next bytes of a long argument (engine/wire/request.ts). Returns its address, or 0. */
   claimExternal(connection: number, arrived: number): number;
+  reserveExternal(connection: number, expected: number): number;
+  reservedBytes(connection: number): number;
   /** Address at which to resume, unless the result was FRAMED_ALL. */
   stoppedAt(): number;
   /** Address of the frame that the host must handle. */

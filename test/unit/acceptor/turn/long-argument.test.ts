@@ -24,3 +24,14 @@ it.each([100, 65_536, SET.length - 4, SET.length - 3, SET.length - 1])('continue
   }
   expect(received).toBe(expected);
 });
+
+it('offers space in proportion to what has arrived, and none while earlier input waits', () => {
+  const stack = new Stack();
+  const client = stack.connect();
+  const space = () => stack.acceptor.argumentSpace(client.connection, 16_000);
+  expect(space()).toBeUndefined();
+  client.send(SET.subarray(0, 4000));
+  expect(space()?.length).toBeLessThanOrEqual(16_000);
+  client.connection.input = Buffer.from('1');
+  expect(space()).toBeUndefined();
+});
