@@ -3,6 +3,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
+import type { HttpRequest } from './messages.js';
 import { Problem } from './problem.js';
 
 /** Bytes of one body per iteration of the event loop. Node.js would read 2 MiB in a row. */
@@ -26,7 +27,7 @@ export function expectBody(req: IncomingMessage, res: ServerResponse): void {
 
 /** Rejects with 413 as soon as the body is known to exceed `limit` bytes. */
 export function readBody(
-  req: IncomingMessage,
+  req: HttpRequest,
   limit: number,
   { slices }: Pick<SchedulingParts, 'slices'>,
 ): Promise<Buffer> {
@@ -37,6 +38,7 @@ export function readBody(
     const headers = { 'Accept-Encoding': 'identity' };
     return Promise.reject(new Problem(415, `content encoding '${encoding}' is not supported`, headers));
   }
+  if ('wholeBody' in req) return Promise.resolve(req.wholeBody);
   pendingContinue.get(req)?.();
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
@@ -87,6 +89,6 @@ function tooLarge(limit: number): Problem {
 }
 
 /** The media type in lower case, without parameters; '' if absent. */
-export function mediaTypeOf(req: IncomingMessage): string {
+export function mediaTypeOf(req: HttpRequest): string {
   return (req.headers['content-type'] ?? '').split(';', 1)[0]?.trim().toLowerCase() ?? '';
 }

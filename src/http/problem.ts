@@ -1,8 +1,9 @@
 /** Error responses as application/problem+json (RFC 9457). */
 
-import { type ServerResponse, STATUS_CODES } from 'node:http';
+import { STATUS_CODES } from 'node:http';
 import { ReplyError } from '../acceptor/clients/in-process/reply-parser.js';
 import { ownValue } from '../base/own.js';
+import type { HttpResponse } from './messages.js';
 
 export const PROBLEM_TYPE = 'application/problem+json';
 
@@ -22,6 +23,7 @@ export class Problem extends Error {
   /** First word of the command's error reply. */
   readonly code: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
+  #body: string | undefined;
 
   constructor(status: number, detail: string, headers: Readonly<Record<string, string>> = {}, code?: string) {
     super(detail);
@@ -33,7 +35,8 @@ export class Problem extends Error {
   get body(): string {
     const { status, message: detail, code } = this;
     const title = TITLES[status];
-    return `${JSON.stringify({ type: 'about:blank', title, status, detail, ...(code === undefined ? {} : { code }) })}\n`;
+    this.#body ??= `${JSON.stringify({ type: 'about:blank', title, status, detail, ...(code === undefined ? {} : { code }) })}\n`;
+    return this.#body;
   }
 }
 
@@ -70,7 +73,7 @@ export interface ProblemFormat {
 
 export const PROBLEM_JSON: ProblemFormat = { type: PROBLEM_TYPE, bodyOf: ({ body }) => body };
 
-export function sendProblem(res: ServerResponse, problem: Problem, format: ProblemFormat = PROBLEM_JSON): void {
+export function sendProblem(res: HttpResponse, problem: Problem, format: ProblemFormat = PROBLEM_JSON): void {
   if (res.headersSent) {
     res.destroy();
     return;

@@ -1,5 +1,5 @@
 /** Checks that router.ts and upgrade.ts apply to every request: Host, Origin (CORS) and authentication. */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { HttpRequest, HttpResponse } from './messages.js';
 import { isIP } from 'node:net';
 import type { User } from '../acceptor/acl/user.js';
 import { DEFAULT_USER } from '../acceptor/acl/user.js';
@@ -27,8 +27,8 @@ const SAFE_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
  */
 export function admit(
   { access, config }: Environment & ClientParts,
-  req: IncomingMessage,
-  res: ServerResponse,
+  req: HttpRequest,
+  res: HttpResponse,
   target: Target,
   ticketUser?: User,
 ): User | undefined {
@@ -54,17 +54,17 @@ export function admit(
  * The request's host. An absolute-form target overrides the Host header (RFC 9112, 3.2.2). Undefined for HTTP/1.0
  * without a host, which load balancers use for health checks and browsers never send.
  */
-export function hostOf({ headers, httpVersion }: IncomingMessage, target: Target): string | undefined {
+export function hostOf({ headers, httpVersion }: HttpRequest, target: Target): string | undefined {
   return target.host ?? headers.host ?? (httpVersion === '1.0' ? undefined : '');
 }
 
 /** Health checks reveal no stored data and need no password. */
-function isPublic({ method }: IncomingMessage, { path }: Target): boolean {
+function isPublic({ method }: HttpRequest, { path }: Target): boolean {
   return PUBLIC_PATHS.has(path) || (method === 'OPTIONS' && (path === '/' || path === SERVER));
 }
 
 /** Node uses the first Host header, but a proxy may have used another. */
-function hasSeveralHosts({ rawHeaders }: IncomingMessage): boolean {
+function hasSeveralHosts({ rawHeaders }: HttpRequest): boolean {
   let hosts = 0;
   for (let i = 0; i < rawHeaders.length; i += 2) {
     const name = rawHeaders[i] as string;
@@ -74,7 +74,7 @@ function hasSeveralHosts({ rawHeaders }: IncomingMessage): boolean {
 }
 
 /** The user matching the credentials. Without credentials, the default user if it needs no password. */
-function userOf(access: Access, req: IncomingMessage): User | undefined {
+function userOf(access: Access, req: HttpRequest): User | undefined {
   const given = credentialsOf(req.headers.authorization, access.users);
   if (given !== undefined) return access.userOf(given.user, given.password, 'HTTP', () => clientInfo(req));
   return access.users.default.isOpen ? access.users.default : undefined;
@@ -84,7 +84,7 @@ function userOf(access: Access, req: IncomingMessage): User | undefined {
 export function assertMayRun(
   access: Access,
   user: User,
-  req: IncomingMessage | undefined,
+  req: HttpRequest | undefined,
   ...names: readonly string[]
 ): void {
   for (const name of names) {
@@ -95,7 +95,7 @@ export function assertMayRun(
 }
 
 /** Describes the client for ACL LOG; HTTP clients have no CLIENT LIST entry. */
-export function clientInfo({ socket }: IncomingMessage): string {
+export function clientInfo({ socket }: HttpRequest): string {
   return `addr=${socket.remoteAddress ?? '?'}:${socket.remotePort ?? 0} name=http`;
 }
 
@@ -113,8 +113,8 @@ export function isForbiddenOrigin(origin: string, host: string, allowed: readonl
  * response. Returns true after answering a preflight.
  */
 export function applyCors(
-  req: IncomingMessage,
-  res: ServerResponse,
+  req: HttpRequest,
+  res: HttpResponse,
   origin: string,
   host: string,
   allowed: readonly string[],

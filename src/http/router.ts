@@ -19,12 +19,13 @@ import { documentOf } from './json/document.js';
 import { etagOf, isNotModified } from './keys/etag.js';
 import { KEYS_PATH } from './keys/key-request.js';
 import { serveKey } from './keys/resource.js';
+import type { HttpRequest, HttpResponse } from './messages.js';
 import { CommandTimes } from './metrics/command-times.js';
 import { metricsText } from './metrics/metrics.js';
 import { METRICS_TYPE } from './metrics/text.js';
 import { dashboardStats } from './page/stats.js';
 import { topKeys } from './page/top-keys.js';
-import { Problem } from './problem.js';
+import { PROBLEM_JSON, Problem, type ProblemFormat } from './problem.js';
 import { admit, assertMayRun, METHODS } from './request-checks.js';
 import { sendChunks, sendEmpty, sendJson } from './send.js';
 import { checkParameters, SERVER, type Target, targetOf } from './target.js';
@@ -83,6 +84,8 @@ function callerOf({ socket }: IncomingMessage, user: User): Caller {
 }
 
 export class Router {
+  readonly errors: ProblemFormat = PROBLEM_JSON;
+  readonly hasSecretUrls = false;
   readonly #context: HttpContext;
   readonly #pages: ReadonlyMap<string, Page>;
   #api: Promise<Api> | undefined;
@@ -138,10 +141,23 @@ export class Router {
     return this.#api;
   }
 
+  isPlain(method: string, url: string): boolean {
+    return method !== 'POST' && url.startsWith(KEYS_PATH);
+  }
+
+  /** Serves every request for a key, however it was read. */
+  servePlain(req: HttpRequest, res: HttpResponse, target: Target = targetOf(req.url ?? '/')): Promise<void> {
+    const user = admit(this.#context.server, req, res, target);
+    if (user === undefined) return Promise.resolve();
+    this.#checkApi(req, target.path);
+    return serveKey(this.#context, req, res, target, user);
+  }
+
   /** Sends the response. On rejection, the caller sends the error. */
   async serve(req: IncomingMessage, res: ServerResponse): Promise<void> {
     const target = targetOf(req.url ?? '/');
     const { path } = target;
+    if (path.startsWith(KEYS_PATH)) return this.servePlain(req, res, target);
     const { server, tickets } = this.#context;
     const ticketUser = isChannelsPath(path)
       ? tickets.userOf(target.query, server.elapsed(), req.headers['last-event-id'])
@@ -149,7 +165,6 @@ export class Router {
     const user = admit(server, req, res, target, ticketUser);
     if (user === undefined) return;
     if (path.startsWith('/v1/')) this.#checkApi(req, path);
-    if (path.startsWith(KEYS_PATH)) return serveKey(this.#context, req, res, target, user);
     if (isChannelsPath(path)) return serveChannels(this.#context, req, res, target, user);
     if (path === TICKETS_PATH) return serveTicket(this.#context, req, res, target, user);
     if (path === SOCKET_PATH)
@@ -159,7 +174,7 @@ export class Router {
     await this.#servePage(req, res, target, user);
   }
 
-  #checkApi({ method = '' }: IncomingMessage, path: string): void {
+  #checkApi({ method = '' }: HttpRequest, path: string): void {
     const { httpApi } = this.#context.server.config.current;
     if (httpApi === 'off') throw new Problem(404, 'the API is off (http-api)');
     // These POSTs may be read-only; each operation is checked separately.

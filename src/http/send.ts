@@ -1,11 +1,11 @@
 /** Helpers that send a response. */
-import type { ServerResponse } from 'node:http';
+import type { HttpResponse } from './messages.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import type { JsonText } from './json/reply-text.js';
 
 /** Sends a JSON body, yielding after each chunk. */
 export function* sendChunks(
-  res: ServerResponse,
+  res: HttpResponse,
   text: JsonText,
   headers: Readonly<Record<string, string>> = {},
 ): Steps<void> {
@@ -19,16 +19,16 @@ export function* sendChunks(
   res.end();
 }
 
-export function sendEmpty(res: ServerResponse, status: number, headers: Readonly<Record<string, string>> = {}): void {
+export function sendEmpty(res: HttpResponse, status: number, headers: Readonly<Record<string, string>> = {}): void {
   res.writeHead(status, status === 201 ? { 'Content-Length': '0', ...headers } : headers);
   res.end();
 }
 
-export function sendJson(res: ServerResponse, status: number, value: unknown): void {
+export function sendJson(res: HttpResponse, status: number, value: unknown): void {
   sendJsonText(res, status, JSON.stringify(value));
 }
 
-export function sendJsonText(res: ServerResponse, status: number, text: string): void {
+export function sendJsonText(res: HttpResponse, status: number, text: string): void {
   const body = `${text}\n`;
   res.writeHead(status, { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) });
   res.end(body);

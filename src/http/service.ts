@@ -1,6 +1,6 @@
 /**
  * The HTTP server: listening, connection limits, pipelining order and graceful shutdown. Next: router.ts, or upgrade.ts
- * for a WebSocket, or upstash/router.ts on Upstash's port.
+ * for a WebSocket, or upstash/router.ts on Upstash's port. Without TLS, a connection begins in plain/connection.ts.
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
@@ -16,7 +16,9 @@ import { TIMER_MAX_MS, timerMs } from '../base/timer.js';
 import { expectBody } from './body.js';
 import type { HttpParts } from './context.js';
 import { HttpContext } from './context.js';
-import { PROBLEM_JSON, Problem, type ProblemFormat, problemOf, sendProblem } from './problem.js';
+import type { HttpRequest, HttpResponse } from './messages.js';
+import { KEEP_ALIVE_EXTRA_MS, openConnection, type PlainConnection, type PlainPort } from './plain/connection.js';
+import { Problem, type ProblemFormat, problemOf, sendProblem } from './problem.js';
 import { Router } from './router.js';
 import { Upgrades } from './upgrade.js';
 
@@ -34,9 +36,22 @@ const ENDING = 'the server is ending';
 interface Protocol {
   /** Sends the response. On rejection, the service sends the error. */
   serve(req: IncomingMessage, res: ServerResponse): Promise<void>;
+  /** Whether `servePlain` can serve the request. */
+  isPlain(method: string, url: string): boolean;
+  /** Like `serve`, but needs no `node:http`, and may also throw. */
+  servePlain(req: HttpRequest, res: HttpResponse): Promise<void>;
   readonly errors: ProblemFormat;
   /** Whether a URL may contain a token, and must stay out of the server log. */
   readonly hasSecretUrls: boolean;
+}
+
+/** Removes a listener's handlers of new connections, and returns a function that runs them. */
+function detachHandlers(listener: Server): (socket: Socket) => void {
+  const handlers = listener.listeners('connection');
+  listener.removeAllListeners('connection');
+  return (socket) => {
+    for (const handler of handlers) handler.call(listener, socket);
+  };
 }
 
 export class HttpService {
@@ -58,12 +73,13 @@ export class HttpService {
   readonly #last = new WeakMap<Socket, ServerResponse>();
   /** Responses in progress. Excludes pipelined requests that are still queued. */
   readonly #open = new Map<ServerResponse, Protocol>();
+  /** The connections that `node:http` does not know. */
+  readonly #plain = new Set<PlainConnection>();
 
   constructor(server: HttpParts) {
     this.#server = server;
     this.#context = new HttpContext(server);
-    const router = new Router(this.#context);
-    this.#own = { serve: (req, res) => router.serve(req, res), errors: PROBLEM_JSON, hasSecretUrls: false };
+    this.#own = new Router(this.#context);
     this.#upgrades = new Upgrades(this.#context, (req, res) => this.#serve(req, res, this.#own));
   }
 
@@ -110,14 +126,7 @@ export class HttpService {
   /** Runs the listener's connection handlers after the TLS handshake, on the decrypted socket. */
   #listenSecurely(host: string, port: number): Promise<number> {
     const listener = this.#newListener(this.#own);
-    const serve = listener.listeners('connection');
-    listener.removeAllListeners('connection');
-    const endpoint = this.#server.tls.handshaker(
-      () => false,
-      (socket) => {
-        for (const each of serve) each.call(listener, socket);
-      },
-    );
+    const endpoint = this.#server.tls.handshaker(() => false, detachHandlers(listener));
     this.#tlsEndpoints.push(endpoint);
     listener.on('connection', (socket: Socket) => endpoint.admit(socket));
     return this.#listen(listener, host, port);
@@ -143,14 +152,13 @@ export class HttpService {
       // Node refuses a header timeout above the request timeout.
       headersTimeout: timerMs(Math.min(current.httpHeaderTimeout, current.httpRequestTimeout)),
       requestTimeout: timerMs(current.httpRequestTimeout),
-      // Node adds a second to the timeout that it advertises.
-      keepAliveTimeout: Math.min(timerMs(current.httpKeepAlive), TIMER_MAX_MS - 1000),
+      keepAliveTimeout: Math.min(timerMs(current.httpKeepAlive), TIMER_MAX_MS - KEEP_ALIVE_EXTRA_MS),
       connectionsCheckingInterval: CHECK_MS,
       noDelay: true,
     };
     const listener = createServer(options, (req, res) => this.#serve(req, res, protocol));
     listener.maxHeadersCount = MAX_HEADERS;
-    this.#limit(listener);
+    this.#limit(listener, this.#plainPort(listener, protocol));
     listener.on('checkContinue', (req: IncomingMessage, res: ServerResponse) => {
       expectBody(req, res);
       this.#serve(req, res, protocol);
@@ -166,10 +174,26 @@ export class HttpService {
     return listener;
   }
 
-  /** Answers connections over the limit with 503. */
-  #limit(listener: Server): void {
-    const serve = listener.listeners('connection');
-    listener.removeAllListeners('connection');
+  #plainPort(listener: Server, protocol: Protocol): PlainPort {
+    return {
+      headerLimit: this.#server.config.current.httpHeaderLimit,
+      keepAliveMs: listener.keepAliveTimeout,
+      connections: this.#plain,
+      takes: (method, url) => protocol.isPlain(method, url),
+      serve: (res) => {
+        const fail = (error: unknown): void => this.#fail(error, res.req, res, protocol);
+        try {
+          protocol.servePlain(res.req, res).catch(fail);
+        } catch (error) {
+          fail(error);
+        }
+      },
+      handOver: detachHandlers(listener),
+    };
+  }
+
+  /** Answers connections over the limit with 503, and serves the others. */
+  #limit(listener: Server, port: PlainPort): void {
     let count = 0;
     listener.on('connection', (socket: Socket) => {
       const { httpMaxConnections } = this.#server.config.current;
@@ -180,11 +204,10 @@ export class HttpService {
       if (this.#isUnref) socket.unref();
       count++;
       this.#connections++;
-      socket.once('close', () => {
+      openConnection(socket, port).once('close', () => {
         count--;
         this.#connections--;
       });
-      for (const each of serve) each.call(listener, socket);
     });
   }
 
@@ -202,7 +225,7 @@ export class HttpService {
     protocol.serve(req, res).catch((error: unknown) => this.#fail(error, req, res, protocol));
   }
 
-  #fail(error: unknown, { method, url }: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
+  #fail(error: unknown, { method, url }: HttpRequest, res: HttpResponse, protocol: Protocol): void {
     const problem = problemOf(error);
     if (problem === undefined && !this.#server.isStopping()) {
       this.#server.log.bug('an HTTP request failed unexpectedly', error, {
@@ -232,6 +255,7 @@ export class HttpService {
   /** Whether a fully received request is still waiting for its response. */
   get isAnswering(): boolean {
     for (const { req, headersSent } of this.#open.keys()) if (req.complete && !headersSent) return true;
+    for (const { isAnswering } of this.#plain) if (isAnswering) return true;
     return false;
   }
 
@@ -248,12 +272,14 @@ export class HttpService {
   dropConnections(): void {
     for (const endpoint of this.#tlsEndpoints) endpoint.close();
     for (const listener of this.#listeners) listener.closeAllConnections();
+    for (const connection of this.#plain) connection.destroy();
     this.#context.listeners.destroy();
   }
 
   /** Stops accepting connections. */
   stopAccepting(): void {
     for (const endpoint of this.#tlsEndpoints) endpoint.close();
+    for (const connection of this.#plain) connection.windDown();
     for (const listener of this.#listeners) listener.close();
   }
 
@@ -268,8 +294,9 @@ export class HttpService {
       if (!res.req.complete && !res.headersSent) sendProblem(res, new Problem(503, ENDING), errors);
     }
     for (;;) {
+      for (const connection of this.#plain) connection.windDown();
       for (const listener of this.#listeners) listener.closeIdleConnections();
-      if ((this.#open.size === 0 && this.#context.listeners.isEmpty) || performance.now() >= until) break;
+      if ((this.#open.size + this.#plain.size === 0 && this.#context.listeners.isEmpty) || performance.now() >= until) break;
       await after(DRAIN_POLL_MS);
     }
     this.dropConnections();

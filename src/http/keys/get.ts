@@ -4,7 +4,7 @@ import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { JsonText } from '../json/reply-text.js';
 import { walkJson, withoutBom } from '../json/walk.js';
-import { Problem } from '../problem.js';
+import { Problem, sendProblem } from '../problem.js';
 import { checkParameters } from '../target.js';
 import { formOf } from './accept.js';
 import { etagInSlices, isNotModified, jsonTagOf, TAGGED_MAX } from './etag.js';
@@ -25,6 +25,9 @@ const INLINE_MAX = 4096;
 /** Attempts to read a value whose type, or for a range whose length, keeps changing. */
 const TRIES = 3;
 
+/** Made once, and not thrown for a simple miss: either would cost more than the rest of the request. */
+export const NOT_FOUND: Problem = new Problem(404, 'there is no such key');
+
 export async function getKey(request: KeyRequest, attempt = 1): Promise<void> {
   const { req, query, client, key } = request;
   if (query !== undefined) checkParameters(query, 'db', 'encoding', ...PAGE_PARAMETERS);
@@ -42,7 +45,7 @@ export async function getKey(request: KeyRequest, attempt = 1): Promise<void> {
       }
     }
     const [value, ttlMs] = await Promise.all([client.call(['GET', key], true), client.call(['PTTL', key])]);
-    if (value === null) throw notFound();
+    if (value === null) return sendProblem(request.res, NOT_FOUND);
     checkPageParameters(query, 'string');
     await send(request, value as Buffer, ttlMs as number, form === 'json', wantsPart);
   } catch (error) {
@@ -57,10 +60,6 @@ async function getOtherType(request: KeyRequest, error: unknown, attempt: number
   if (await getModuleValue(request)) return;
   if (attempt === TRIES) throw new Problem(503, 'the type of the key keeps changing', { 'Retry-After': '1' });
   return getKey(request, attempt + 1);
-}
-
-export function notFound(): Problem {
-  return new Problem(404, 'there is no such key');
 }
 
 /** Responds with the value (200), a range (206) or 304. */
@@ -146,10 +145,10 @@ async function sendLong(request: KeyRequest, first: number, ttlMs: number): Prom
       client.call(['GETRANGE', key, start, end], true),
       client.call(['STRLEN', key]),
     ]);
-    if (now === 0) throw notFound();
+    if (now === 0) throw NOT_FOUND;
     if (now === length && (part as Buffer).length === end - start + 1) {
       if (range !== undefined) writePart(request, part as Buffer, range, length, headers);
-      else res.writeHead(200, [...headers, 'Content-Length', String(length)]).end(part);
+      else res.writeHead(200, [...headers, 'Content-Length', String(length)]).end(part as Buffer);
       return;
     }
     length = now as number;

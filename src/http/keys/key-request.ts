@@ -1,5 +1,5 @@
 /** Parses a `/v1/keys/{key}` request for resource.ts and picks its in-process client. */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { HttpRequest, HttpResponse } from '../messages.js';
 import { refusalOf } from '../../acceptor/acl/check.js';
 import type { User } from '../../acceptor/acl/user.js';
 import type { InProcessClient } from '../../acceptor/clients/in-process/client.js';
@@ -12,8 +12,8 @@ export const KEYS_PATH = '/v1/keys/';
 
 export interface KeyRequest {
   readonly context: HttpContext;
-  readonly req: IncomingMessage;
-  readonly res: ServerResponse;
+  readonly req: HttpRequest;
+  readonly res: HttpResponse;
   readonly key: Buffer;
   /** Still percent-encoded. */
   readonly path: string;
@@ -30,8 +30,8 @@ export type Verb = (typeof VERBS)[number];
 /** Throws a Problem if the key or database is invalid. */
 export function keyRequestOf(
   context: HttpContext,
-  req: IncomingMessage,
-  res: ServerResponse,
+  req: HttpRequest,
+  res: HttpResponse,
   { path, query }: Target,
   user: User,
 ): KeyRequest {

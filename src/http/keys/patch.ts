@@ -16,7 +16,7 @@ import { type Patch, readPatch } from '../json/patch.js';
 import { Problem } from '../problem.js';
 import { checkParameters } from '../target.js';
 import { collectionTagOf, conditionOf, etagInSlices } from './etag.js';
-import { notFound } from './get.js';
+import { NOT_FOUND } from './get.js';
 import type { KeyRequest } from './key-request.js';
 import { refuseEncoding, requestedEncoding, requestedType } from './parameters.js';
 import { checkConditions, hasTags, sendStored } from './put.js';
@@ -73,7 +73,7 @@ function typeToPatch(
   wanted: CollectionType | undefined,
   mustMatch: boolean,
 ): CollectionType | undefined {
-  if (heldType === 0 && wanted === undefined) throw notFound();
+  if (heldType === 0 && wanted === undefined) throw NOT_FOUND;
   if (heldType === MODULE_TYPE_ID) throw new Problem(409, 'a key of this type cannot be patched', {}, 'WRONGTYPE');
   const type = heldType === 0 ? wanted : collectionTypeOf(heldType);
   if (mustMatch && type !== wanted)
@@ -83,7 +83,7 @@ function typeToPatch(
 
 function kindOf({ type, commands }: Edits, exists: boolean, ignoresExistence: boolean): 'edit' | 'replace' | 'upsert' {
   const adds = commands.some(({ flags }) => flags.has('denyoom'));
-  if (!exists && !adds) throw notFound();
+  if (!exists && !adds) throw NOT_FOUND;
   // A queue's key comes and goes all the time, which must not count as a conflict.
   if (ignoresExistence && adds && type.isOrdered) return 'upsert';
   return exists ? 'edit' : 'replace';

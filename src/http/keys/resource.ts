@@ -3,7 +3,7 @@
  * DELETE), patch.ts or verbs.ts.
  */
 
-import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { HttpRequest, HttpResponse } from '../messages.js';
 import type { User } from '../../acceptor/acl/user.js';
 import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
@@ -26,18 +26,18 @@ const METHODS: Readonly<Record<string, Handler>> = {
 };
 const ALLOW = [...Object.keys(METHODS), 'OPTIONS'].join(', ');
 
-/** Rejects with a Problem or the command's ReplyError. */
-export async function serveKey(
+/** Throws or rejects with a Problem or the command's ReplyError. */
+export function serveKey(
   context: HttpContext,
-  req: IncomingMessage,
-  res: ServerResponse,
+  req: HttpRequest,
+  res: HttpResponse,
   target: Target,
   user: User,
 ): Promise<void> {
   const { method = '' } = req;
   if (method === 'OPTIONS') {
     sendEmpty(res, 204, { Allow: ALLOW, 'Accept-Patch': MERGE_PATCH });
-    return;
+    return Promise.resolve();
   }
   const handler = METHODS[method];
   if (handler === undefined) throw new Problem(405, `a key has no ${method}`, { Allow: ALLOW });
@@ -46,8 +46,11 @@ export async function serveKey(
   if (request.verb !== undefined && (ifMatch ?? ifNone) !== undefined) {
     throw new Problem(400, `:${request.verb} takes no conditions; PUT and PATCH do`);
   }
-  if (request.verb === undefined) return handler(request);
+  return request.verb === undefined ? handler(request) : serveVerb(request, request.verb);
+}
+
+async function serveVerb(request: KeyRequest, verb: Verb): Promise<void> {
   // Only the verbs need zod; loading it lazily speeds up startup.
   const verbs: Readonly<Record<Verb, Handler>> = await import('./verbs.js');
-  await verbs[request.verb](request);
+  await verbs[verb](request);
 }

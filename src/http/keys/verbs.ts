@@ -8,7 +8,7 @@ import { Problem } from '../problem.js';
 import { sendEmpty, sendJson, sendJsonText } from '../send.js';
 import { checkParameters } from '../target.js';
 import { explain } from '../validation.js';
-import { notFound } from './get.js';
+import { NOT_FOUND } from './get.js';
 import { existsBesideWrite, type KeyRequest } from './key-request.js';
 import { ttlMs } from './ttl.js';
 
@@ -66,11 +66,11 @@ export async function expire(request: KeyRequest): Promise<void> {
   checkParameters(query, 'db');
   const body = await bodyOf(request, Expire);
   if ('at' in body) {
-    if ((await client.call(['PEXPIREAT', key, Date.parse(body.at)])) === 0) throw notFound();
+    if ((await client.call(['PEXPIREAT', key, Date.parse(body.at)])) === 0) throw NOT_FOUND;
   } else if (body.ttl === null) {
     const [persisted, exists] = await Promise.all([client.call(['PERSIST', key]), existsBesideWrite(request)]);
     if (persisted === 0 && exists instanceof Error) throw exists;
-    if (exists === 0) throw notFound();
-  } else if ((await client.call(['PEXPIRE', key, ttlMs(body.ttl)])) === 0) throw notFound();
+    if (exists === 0) throw NOT_FOUND;
+  } else if ((await client.call(['PEXPIRE', key, ttlMs(body.ttl)])) === 0) throw NOT_FOUND;
   sendEmpty(res, 204);
 }

@@ -1,9 +1,10 @@
 /** Writes RESP2 replies in the format that a request asks for. A bulk string is a Buffer, and a status is a string. */
 
-import type { IncomingHttpHeaders, ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders } from 'node:http';
 import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { type Encoding, JsonText } from '../json/reply-text.js';
+import type { HttpResponse } from '../messages.js';
 import { Problem, type ProblemFormat } from '../problem.js';
 
 /** JSON with strings in that encoding, or RESP2. */
@@ -34,7 +35,7 @@ interface SendOptions {
 }
 
 export function* sendReplies(
-  res: ServerResponse,
+  res: HttpResponse,
   replies: readonly Reply[],
   { status, format, isMany, syncToken }: SendOptions,
 ): Steps<void> {

@@ -9,6 +9,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import { readBody } from '../body.js';
 import type { HttpContext } from '../context.js';
+import type { HttpRequest, HttpResponse } from '../messages.js';
 import { Problem, type ProblemFormat } from '../problem.js';
 import { applyCors } from '../request-checks.js';
 import { targetOf } from '../target.js';
@@ -16,10 +17,20 @@ import { ERRORS, formatOf, sendReplies } from './replies.js';
 import { commandOfBody, commandOfPath, commandsOfBody, segmentsOf } from './requests.js';
 import { runPipeline, runTransaction } from './run.js';
 import { monitor, subscribe } from './streams.js';
-import { authenticate } from './tokens.js';
+import { authenticate, type Caller } from './tokens.js';
 
 const METHODS: readonly string[] = ['GET', 'HEAD', 'POST', 'PUT'];
 const NOTHING = Buffer.alloc(0);
+/** The routes of streams.ts. */
+const STREAMS = /^\/(?:p?subscribe|monitor)/i;
+
+interface Admitted {
+  readonly caller: Caller;
+  readonly segments: readonly string[];
+  /** The first segment, in lower case. */
+  readonly route: string | undefined;
+  readonly query: URLSearchParams | undefined;
+}
 
 export class UpstashRouter {
   readonly errors: ProblemFormat = ERRORS;
@@ -32,23 +43,44 @@ export class UpstashRouter {
     this.#context = context;
   }
 
+  isPlain(_method: string, url: string): boolean {
+    return !STREAMS.test(url);
+  }
+
+  servePlain(req: HttpRequest, res: HttpResponse): Promise<void> {
+    const admitted = this.#admit(req, res);
+    return admitted === undefined ? Promise.resolve() : this.#run(req, res, admitted);
+  }
+
   /** Sends the response. On rejection, the caller sends the error. */
   async serve(req: IncomingMessage, res: ServerResponse): Promise<void> {
-    const context = this.#context;
-    const { server } = context;
-    const { httpCorsOrigins, httpBodyLimit } = server.config.current;
+    const admitted = this.#admit(req, res);
+    if (admitted === undefined) return;
+    const { caller, route, segments } = admitted;
+    if (route === 'subscribe' || route === 'psubscribe')
+      return subscribe(this.#context, req, res, caller, route, segments.slice(1));
+    return route === 'monitor' ? monitor(this.#context, req, res, caller) : this.#run(req, res, admitted);
+  }
+
+  /** Undefined after answering a CORS preflight. Throws a Problem to refuse the request. */
+  #admit(req: HttpRequest, res: HttpResponse): Admitted | undefined {
+    const { server } = this.#context;
+    const { httpCorsOrigins } = server.config.current;
     const { method = '', headers } = req;
     if (headers.origin !== undefined && applyCors(req, res, headers.origin, headers.host ?? '', httpCorsOrigins))
-      return;
+      return undefined;
     if (!METHODS.includes(method)) throw new Problem(405, `there is no ${method} here`, { Allow: METHODS.join(', ') });
     const { path, query } = targetOf(req.url ?? '/');
     const caller = authenticate(server, req, query);
     const segments = segmentsOf(path);
-    const route = segments[0]?.toLowerCase();
-    if (route === 'subscribe' || route === 'psubscribe')
-      return subscribe(context, req, res, caller, route, segments.slice(1));
-    if (route === 'monitor') return monitor(context, req, res, caller);
+    return { caller, segments, route: segments[0]?.toLowerCase(), query };
+  }
 
+  async #run(req: HttpRequest, res: HttpResponse, { caller, segments, route, query }: Admitted): Promise<void> {
+    const context = this.#context;
+    const { server } = context;
+    const { httpBodyLimit } = server.config.current;
+    const { method, headers } = req;
     const isTransaction = route === 'multi-exec';
     const isMany = isTransaction || route === 'pipeline';
     if (isMany && segments.length > 1) throw new Problem(400, `the commands of /${route} belong in the body`);

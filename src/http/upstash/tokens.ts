@@ -1,7 +1,7 @@
 /** Maps tokens to ACL users. The two configured tokens stand for the default user; any other is a user's credentials. */
 
 import { timingSafeEqual } from 'node:crypto';
-import type { IncomingMessage } from 'node:http';
+import type { HttpRequest } from '../messages.js';
 import { DEFAULT_USER, type User } from '../../acceptor/acl/user.js';
 import type { Access } from '../../acceptor/clients/access.js';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
@@ -16,13 +16,13 @@ const CHALLENGE = { 'WWW-Authenticate': 'Bearer realm="ringshard"' };
 export interface Caller {
   readonly user: User;
   readonly isReadOnly: boolean;
-  readonly req: IncomingMessage;
+  readonly req: HttpRequest;
 }
 
 /** Throws 401 unless the request has a valid token. */
 export function authenticate(
   { access, config }: Environment & ClientParts,
-  req: IncomingMessage,
+  req: HttpRequest,
   query: URLSearchParams | undefined,
 ): Caller {
   const token = /^bearer +(\S+)$/i.exec(req.headers.authorization ?? '')?.[1] ?? query?.get(TOKEN_PARAMETER) ?? '';
@@ -44,7 +44,7 @@ function isSame(given: string, known: string): boolean {
 }
 
 /** The reply to ACL RESTTOKEN: `name:password` in base64url. Undefined if that would not be accepted. */
-export function tokenOf(access: Access, req: IncomingMessage, name: Buffer, password: Buffer): string | undefined {
+export function tokenOf(access: Access, req: HttpRequest, name: Buffer, password: Buffer): string | undefined {
   // A colon separates the two parts, so one in the name is escaped.
   const escaped = name.toString('latin1').replace(/[%:]/g, (sign) => (sign === '%' ? '%25' : '%3A'));
   const token = Buffer.concat([Buffer.from(`${escaped}:`, 'latin1'), password]).toString('base64url');
@@ -52,7 +52,7 @@ export function tokenOf(access: Access, req: IncomingMessage, name: Buffer, pass
 }
 
 /** Records a failure in ACL LOG. A user without a password has no token, since any would do. */
-function userOfToken(access: Access, req: IncomingMessage, token: string): User | undefined {
+function userOfToken(access: Access, req: HttpRequest, token: string): User | undefined {
   const bytes = Buffer.from(token, 'base64url');
   const colon = bytes.indexOf(':');
   const name = bytes.toString('latin1', 0, Math.max(colon, 0)).replace(/%25|%3A/g, decodeURIComponent);
