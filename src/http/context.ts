@@ -27,6 +27,8 @@ export class HttpContext {
   readonly history: History;
   readonly tickets = new Tickets();
   readonly #clients = new Map<string, InProcessClient>();
+  /** The latest key of `#clients`. A new string would have to be hashed again. */
+  #last = { purpose: '', database: 0, name: '', key: '' };
   readonly #dedicated = new Set<InProcessClient>();
 
   constructor(server: HttpParts) {
@@ -41,7 +43,11 @@ export class HttpContext {
    * reopened if it was closed or is stuck.
    */
   client(purpose: Purpose, database: number, user: User | undefined): InProcessClient {
-    const key = `${purpose}:${database}:${user?.name ?? '*'}`;
+    const name = user?.name ?? '*';
+    const last = this.#last;
+    if (purpose !== last.purpose || database !== last.database || name !== last.name)
+      this.#last = { purpose, database, name, key: `${purpose}:${database}:${name}` };
+    const { key } = this.#last;
     const known = this.#clients.get(key);
     // After ACL LOAD the same name may belong to a new User object.
     if (known !== undefined && !known.isClosed && !known.isStuck && known.identity.connection.user === user)

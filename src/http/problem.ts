@@ -3,7 +3,7 @@
 import { STATUS_CODES } from 'node:http';
 import { ReplyError } from '../acceptor/clients/in-process/reply-parser.js';
 import { ownValue } from '../base/own.js';
-import type { HttpResponse } from './messages.js';
+import type { HttpResponse, ResponseHeaders } from './messages.js';
 
 export const PROBLEM_TYPE = 'application/problem+json';
 
@@ -80,9 +80,10 @@ export function sendProblem(res: HttpResponse, problem: Problem, format: Problem
   }
   const { status, headers } = problem;
   const body = format.bodyOf(problem);
+  const all: ResponseHeaders = { 'Content-Type': format.type, 'Content-Length': Buffer.byteLength(body) };
   // Close the connection instead of draining an unread body.
-  const ends = res.req.complete ? {} : { Connection: 'close' };
-  const length = Buffer.byteLength(body);
-  res.writeHead(status, { 'Content-Type': format.type, 'Content-Length': length, ...ends, ...headers });
+  if (!res.req.complete) all.Connection = 'close';
+  Object.assign(all, headers);
+  res.writeHead(status, all);
   res.end(res.req.method === 'HEAD' ? undefined : body);
 }

@@ -1,5 +1,5 @@
 /** Checks that router.ts and upgrade.ts apply to every request: Host, Origin (CORS) and authentication. */
-import type { HttpRequest, HttpResponse } from './messages.js';
+
 import { isIP } from 'node:net';
 import type { User } from '../acceptor/acl/user.js';
 import { DEFAULT_USER } from '../acceptor/acl/user.js';
@@ -9,6 +9,7 @@ import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import { type Command, commandByFullName } from '../config/commands/table.js';
 import { isLoopback } from '../rings/messages/client-address.js';
+import type { HttpRequest, HttpResponse } from './messages.js';
 import { Problem } from './problem.js';
 import { SERVER, type Target } from './target.js';
 
@@ -68,7 +69,7 @@ function hasSeveralHosts({ rawHeaders }: HttpRequest): boolean {
   let hosts = 0;
   for (let i = 0; i < rawHeaders.length; i += 2) {
     const name = rawHeaders[i] as string;
-    if (name.length === 4 && name.toLowerCase() === 'host') hosts++;
+    if (name === 'Host' || (name.length === 4 && name.toLowerCase() === 'host')) hosts++;
   }
   return hosts > 1;
 }
@@ -151,7 +152,8 @@ interface Credentials {
  * user exists.
  */
 export function credentialsOf(header: string | undefined, users: Users): Credentials | undefined {
-  const match = /^(bearer|basic) +(\S+)$/i.exec(header ?? '');
+  if (header === undefined) return undefined;
+  const match = /^(bearer|basic) +(\S+)$/i.exec(header);
   const [, scheme = '', given = ''] = match ?? [];
   if (scheme === '') return undefined;
   const isToken = scheme.toLowerCase() === 'bearer';
@@ -169,13 +171,20 @@ function hostName(header: string): string {
   return (match?.[1] ?? '').toLowerCase().replace(/^\[|\]$/g, '');
 }
 
+/** The last Host header that is accepted whatever the options say. Most requests repeat it. */
+let lastSafeHost = 'localhost';
+
 /**
  * Checks the Host header, against DNS rebinding. A site can point its own name at the server to become same-origin, but
  * the Host header still carries that name. IP addresses cannot be rebound, so they are always accepted.
  */
 export function isKnownHost(header: string, names: readonly string[]): boolean {
+  if (header === lastSafeHost) return true;
   const name = hostName(header).replace(/\.$/, '');
   if (name === '') return false;
-  if (name === 'localhost' || name.endsWith('.localhost') || isIP(name) !== 0) return true;
+  if (name === 'localhost' || name.endsWith('.localhost') || isIP(name) !== 0) {
+    lastSafeHost = header;
+    return true;
+  }
   return names.includes('*') || names.includes(name);
 }

@@ -1,7 +1,8 @@
 /** Helpers that send a response. */
-import type { HttpResponse } from './messages.js';
+
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import type { JsonText } from './json/reply-text.js';
+import type { HttpResponse } from './messages.js';
 
 /** Sends a JSON body, yielding after each chunk. */
 export function* sendChunks(

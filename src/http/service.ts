@@ -296,7 +296,8 @@ export class HttpService {
     for (;;) {
       for (const connection of this.#plain) connection.windDown();
       for (const listener of this.#listeners) listener.closeIdleConnections();
-      if ((this.#open.size + this.#plain.size === 0 && this.#context.listeners.isEmpty) || performance.now() >= until) break;
+      if ((this.#open.size + this.#plain.size === 0 && this.#context.listeners.isEmpty) || performance.now() >= until)
+        break;
       await after(DRAIN_POLL_MS);
     }
     this.dropConnections();

@@ -15,6 +15,7 @@ export interface Target {
 export const SERVER = '*';
 
 export function targetOf(target: string): Target {
+  if (target[0] === '/' && !target.includes('?')) return { path: target, query: undefined };
   const [address = '', host] = /^https?:\/\/(?:[^/?@]*@)?([^/?]*)/i.exec(target) ?? [];
   const url = host === undefined ? target : target.slice(address.length);
   const mark = url.indexOf('?');

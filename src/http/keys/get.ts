@@ -19,7 +19,7 @@ const FIXED = ['Cache-Control', 'no-cache', 'Accept-Ranges', 'bytes', 'Vary', 'A
 const BYTES = ['Content-Type', 'application/octet-stream', 'X-Content-Type-Options', 'nosniff'];
 const JSON_TYPE = ['Content-Type', 'application/json', 'X-Content-Type-Options', 'nosniff'];
 
-/** A value up to this size is passed as a string, so Node joins it to the headers. That halves the kernel time. */
+/** A value up to this size is passed as a string, so `node:http` joins it to the head. That halves the kernel time. */
 const INLINE_MAX = 4096;
 
 /** Attempts to read a value whose type, or for a range whose length, keeps changing. */
@@ -34,23 +34,30 @@ export async function getKey(request: KeyRequest, attempt = 1): Promise<void> {
   const { headers, method } = req;
   const form = formOf(headers.accept);
   if (form === undefined) throw new Problem(406, 'a value can be had as application/octet-stream or application/json');
-  const wantsPart = headers.range !== undefined && method === 'GET';
   try {
-    if (method === 'HEAD' || (wantsPart && form === 'bytes')) {
-      const [length, ttlMs] = await Promise.all([client.call(['STRLEN', key]), client.call(['PTTL', key])]);
+    if (method === 'HEAD' || (wantsPart(req) && form === 'bytes')) {
+      const [length, ttlMs] = await client.callBoth(['STRLEN', key], ['PTTL', key]);
       if ((length as number) > TAGGED_MAX) {
         if (form === 'json') throw tooLongForJson();
         checkPageParameters(query, 'string');
         return sendLong(request, length as number, ttlMs as number);
       }
     }
-    const [value, ttlMs] = await Promise.all([client.call(['GET', key], true), client.call(['PTTL', key])]);
+    const [value, ttlMs] = await client.callBoth(['GET', key], ['PTTL', key]);
     if (value === null) return sendProblem(request.res, NOT_FOUND);
     checkPageParameters(query, 'string');
-    await send(request, value as Buffer, ttlMs as number, form === 'json', wantsPart);
+    const tagging = etagInSlices(request.context.server, value as Buffer);
+    const etag = typeof tagging === 'object' ? await tagging : tagging;
+    if (form === 'bytes') return send(request, value as Buffer, BYTES, etag, ttlMs as number);
+    const body = await request.context.server.slices.run(jsonForm(value as Buffer));
+    send(request, body, JSON_TYPE, body === value ? etag : jsonTagOf(etag), ttlMs as number);
   } catch (error) {
     return getOtherType(request, error, attempt);
   }
+}
+
+function wantsPart({ headers, method }: KeyRequest['req']): boolean {
+  return headers.range !== undefined && method === 'GET';
 }
 
 /** Continues after reading the key as a string has failed. */
@@ -63,27 +70,24 @@ async function getOtherType(request: KeyRequest, error: unknown, attempt: number
 }
 
 /** Responds with the value (200), a range (206) or 304. */
-async function send(
+function send(
   request: KeyRequest,
-  value: Buffer,
+  body: Buffer,
+  type: readonly string[],
+  etag: string | undefined,
   ttlMs: number,
-  asJson: boolean,
-  wantsPart: boolean,
-): Promise<void> {
-  const { req, res, context } = request;
-  const { slices } = context.server;
-  const body = asJson ? await slices.run(jsonForm(value)) : value;
-  const own = await etagInSlices(context.server, value);
-  const etag = body === value ? own : jsonTagOf(own);
+): void {
+  const { req, res } = request;
   const headers = headersOf(etag, ttlMs);
   if (isNotModified(req, etag)) {
     res.writeHead(304, headers);
     res.end();
     return;
   }
-  headers.push(...(asJson ? JSON_TYPE : BYTES));
+  headers.push(...type);
   const ifRange = req.headers['if-range'];
-  const range = wantsPart && (ifRange === undefined || ifRange === etag) ? rangeFor(request, body.length) : undefined;
+  const range =
+    wantsPart(req) && (ifRange === undefined || ifRange === etag) ? rangeFor(request, body.length) : undefined;
   if (range !== undefined) {
     writePart(request, body.subarray(range.start, range.end + 1), range, body.length, headers);
     return;
@@ -91,7 +95,7 @@ async function send(
   headers.push('Content-Length', String(body.length));
   res.writeHead(200, headers);
   if (req.method === 'HEAD') res.end();
-  else if (body.length > INLINE_MAX) res.end(body);
+  else if (body.length > INLINE_MAX || 'wholeBody' in req) res.end(body);
   else res.end(body.toString('latin1'), 'latin1');
 }
 
@@ -141,10 +145,7 @@ async function sendLong(request: KeyRequest, first: number, ttlMs: number): Prom
     // Without an ETag, If-Range can never match.
     const range = req.headers['if-range'] === undefined ? rangeFor(request, length) : undefined;
     const { start, end } = range ?? { start: 0, end: length - 1 };
-    const [part, now] = await Promise.all([
-      client.call(['GETRANGE', key, start, end], true),
-      client.call(['STRLEN', key]),
-    ]);
+    const [part, now] = await client.callBoth(['GETRANGE', key, start, end], ['STRLEN', key]);
     if (now === 0) throw NOT_FOUND;
     if (now === length && (part as Buffer).length === end - start + 1) {
       if (range !== undefined) writePart(request, part as Buffer, range, length, headers);

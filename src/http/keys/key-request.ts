@@ -1,11 +1,12 @@
 /** Parses a `/v1/keys/{key}` request for resource.ts and picks its in-process client. */
-import type { HttpRequest, HttpResponse } from '../messages.js';
+
 import { refusalOf } from '../../acceptor/acl/check.js';
 import type { User } from '../../acceptor/acl/user.js';
 import type { InProcessClient } from '../../acceptor/clients/in-process/client.js';
 import type { Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import { type Command, commandByName } from '../../config/commands/table.js';
 import type { HttpContext } from '../context.js';
+import type { HttpRequest, HttpResponse } from '../messages.js';
 import { databaseOf, decodeBytes, type Target } from '../target.js';
 
 export const KEYS_PATH = '/v1/keys/';

@@ -3,9 +3,9 @@
  * DELETE), patch.ts or verbs.ts.
  */
 
-import type { HttpRequest, HttpResponse } from '../messages.js';
 import type { User } from '../../acceptor/acl/user.js';
 import type { HttpContext } from '../context.js';
+import type { HttpRequest, HttpResponse } from '../messages.js';
 import { Problem } from '../problem.js';
 import { sendEmpty } from '../send.js';
 import type { Target } from '../target.js';

@@ -53,13 +53,15 @@ export class PlainConnection implements Outlet {
   readonly #socket: Socket;
   readonly #output: PlainSocket;
   readonly #port: PlainPort;
-  readonly #keepAliveLines: string;
+  readonly #keepAlive: string;
   /** At most one request and one read: the socket is paused while this waits for an earlier response. */
   #unread = NOTHING;
   #head: Head | undefined;
   /** Kept until the kernel has taken it, so a client that does not read makes the server hold only one. */
   #response: PlainResponse | undefined;
   #isPaused = false;
+  /** Responses can be sent. Cheaper to ask than the socket. */
+  #isOpen = true;
   #isHandedOver = false;
   #patience: NodeJS.Timeout | undefined;
   #idle: NodeJS.Timeout | undefined;
@@ -67,10 +69,10 @@ export class PlainConnection implements Outlet {
   constructor(socket: Socket, port: PlainPort) {
     this.#socket = socket;
     this.#port = port;
-    this.#keepAliveLines = `Connection: keep-alive\r\nKeep-Alive: timeout=${Math.floor(port.keepAliveMs / 1000)}\r\n\r\n`;
+    this.#keepAlive = `timeout=${Math.floor(port.keepAliveMs / 1000)}`;
     this.#output = new PlainSocket(socket);
     this.#output.on('drain', () => this.ended());
-    socket.on('error', () => socket.destroy());
+    socket.on('error', () => this.destroy());
     socket.on('end', () => this.#inputEnded());
     socket.on('close', () => this.#leave());
     port.connections.add(this);
@@ -101,7 +103,8 @@ export class PlainConnection implements Outlet {
     const port = this.#port;
     const head = headOf(bytes, Math.min(length, port.headerLimit), this.#head);
     const end = head === undefined ? 0 : head.length + head.fields.bodyLength;
-    const isPlain = head !== undefined && port.takes(head.method, head.url) && (head.fields.keepsAlive || end >= length);
+    const isPlain =
+      head !== undefined && port.takes(head.method, head.url) && (head.fields.keepsAlive || end >= length);
     this.#head = head;
     if (!isPlain || end > length) {
       this.#unread = kept(bytes, 0, length);
@@ -119,7 +122,7 @@ export class PlainConnection implements Outlet {
     this.#patience = undefined;
     const { httpVersion, headers, rawHeaders, keepsAlive } = fields;
     const req = { method, url, httpVersion, headers, rawHeaders, socket: this.#socket, complete: true, wholeBody };
-    this.#response = new PlainResponse(req, this, keepsAlive ? this.#keepAliveLines : 'Connection: close\r\n\r\n');
+    this.#response = new PlainResponse(req, this, keepsAlive ? this.#keepAlive : undefined);
     this.#port.serve(this.#response);
   }
 
@@ -135,12 +138,13 @@ export class PlainConnection implements Outlet {
     else this.#socket.resume();
   }
 
-  send(bytes: Buffer): void {
-    if (this.#socket.writable) this.#output.write(bytes);
+  send(bytes: Uint8Array): boolean {
+    if (this.#isOpen) this.#output.write(bytes);
+    return this.#output.writableLength === 0;
   }
 
   ended(): void {
-    if (!this.#response?.writableEnded || this.#output.writableNeedDrain || !this.#socket.writable) return;
+    if (!this.#response?.writableEnded || this.#output.writableNeedDrain || !this.#isOpen) return;
     if (!this.#head?.fields.keepsAlive) {
       this.#socket.destroySoon();
       return;
@@ -148,7 +152,7 @@ export class PlainConnection implements Outlet {
     this.#response = undefined;
     if (this.#unread !== NOTHING) {
       // Not from within the handler of the previous request.
-      queueMicrotask(() => this.#socket.writable && this.#take(this.#unread, this.#unread.length));
+      queueMicrotask(() => this.#isOpen && this.#take(this.#unread, this.#unread.length));
       return;
     }
     this.#setPaused(false);
@@ -166,7 +170,10 @@ export class PlainConnection implements Outlet {
     if (this.#response === undefined && this.#unread !== NOTHING) {
       this.#handOver();
       this.#socket.emit('end');
-    } else this.#output.end();
+    } else {
+      this.#isOpen = false;
+      this.#output.end();
+    }
   }
 
   #handOver(): void {
@@ -181,6 +188,7 @@ export class PlainConnection implements Outlet {
   }
 
   #leave(): void {
+    this.#isOpen = false;
     clearTimeout(this.#patience);
     clearTimeout(this.#idle);
     this.#unread = NOTHING;

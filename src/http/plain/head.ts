@@ -14,7 +14,13 @@ const START = /^(GET|PUT|POST|DELETE) (\/[!"$-~]*) /;
 const FIELD = /^[\w-]+: (?:[!-~](?:[ -~]*[!-~])?)?$/;
 const LENGTH = /^(?:0|[1-9]\d{0,5})$/;
 /** Headers that `node:http` or its parser acts on, besides Connection, Content-Length and Host. */
-const SPECIAL: ReadonlySet<string> = new Set(['transfer-encoding', 'upgrade', 'expect', 'proxy-connection', 'set-cookie']);
+const SPECIAL: ReadonlySet<string> = new Set([
+  'transfer-encoding',
+  'upgrade',
+  'expect',
+  'proxy-connection',
+  'set-cookie',
+]);
 
 /** All that follows the target. Requests may share it, so nobody may change the headers. */
 interface Fields {

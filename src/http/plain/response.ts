@@ -1,44 +1,51 @@
 /** Writes the response to a plain request as `node:http` would. */
 import { STATUS_CODES } from 'node:http';
 import type { HttpResponse, PlainRequest, ResponseHeaders } from '../messages.js';
+import { Output } from './output.js';
 
-/** A body up to this size is copied behind the head, which saves a system call. */
-const JOINED_MAX = 32 * 1024;
+const NOTHING = Buffer.alloc(0);
 
 /** The response's side of a connection. */
 export interface Outlet {
-  send(bytes: Buffer): void;
+  /** Returns false if the socket still needs the bytes. */
+  send(bytes: Uint8Array): boolean;
   /** The last bytes have been passed to `send`. */
   ended(): void;
 }
 
+const statusLines: string[] = [];
+let spareOutput: Output | undefined;
 let dateSecond = 0;
-let dateLine = '';
+let date = '';
 
-function currentDateLine(): string {
+function currentDate(): string {
   const second = Math.floor(Date.now() / 1000);
   if (second !== dateSecond) {
     dateSecond = second;
-    dateLine = `Date: ${new Date(second * 1000).toUTCString()}\r\n`;
+    date = new Date(second * 1000).toUTCString();
   }
-  return dateLine;
+  return date;
 }
 
 export class PlainResponse implements HttpResponse {
   readonly req: PlainRequest;
-  headersSent = false;
   writableEnded = false;
   readonly #outlet: Outlet;
-  readonly #lastLines: string;
+  readonly #keepAlive: string | undefined;
+  #status = 0;
   #preset: Map<string, string> | undefined;
-  /** The head, until it leaves with the first part of the body. */
-  #head = '';
+  /** Kept until they leave with the first part of the body. */
+  #headers: ResponseHeaders | undefined;
 
-  /** `lastLines` say what becomes of the connection, and end the head. */
-  constructor(req: PlainRequest, outlet: Outlet, lastLines: string) {
+  /** `keepAlive` is the value of that header, unless this is the connection's last response. */
+  constructor(req: PlainRequest, outlet: Outlet, keepAlive: string | undefined) {
     this.req = req;
     this.#outlet = outlet;
-    this.#lastLines = lastLines;
+    this.#keepAlive = keepAlive;
+  }
+
+  get headersSent(): boolean {
+    return this.#status !== 0;
   }
 
   setHeader(name: string, value: string): void {
@@ -47,34 +54,45 @@ export class PlainResponse implements HttpResponse {
   }
 
   writeHead(status: number, headers: ResponseHeaders): this {
-    let head = `HTTP/1.1 ${status} ${STATUS_CODES[status]}\r\n`;
-    if (Array.isArray(headers)) for (let i = 0; i < headers.length; i += 2) head += `${headers[i]}: ${headers[i + 1]}\r\n`;
-    else for (const name of Object.keys(headers)) head += `${name}: ${headers[name]}\r\n`;
-    if (this.#preset !== undefined) {
-      for (const [name, value] of this.#preset) if (!head.includes(`\n${name}:`)) head += `${name}: ${value}\r\n`;
-    }
-    this.#head = head + currentDateLine() + this.#lastLines;
-    this.headersSent = true;
+    this.#status = status;
+    this.#headers = headers;
     return this;
   }
 
   write(part: Buffer): void {
-    const head = this.#head;
-    this.#head = '';
-    const isJoined = head !== '' && part.length <= JOINED_MAX;
-    if (head !== '') {
-      const bytes = Buffer.allocUnsafe(head.length + (isJoined ? part.length : 0));
-      bytes.write(head, 'latin1');
-      if (isJoined) bytes.set(part, head.length);
-      this.#outlet.send(bytes);
+    if (this.#headers !== undefined) {
+      const output = spareOutput ?? new Output();
+      this.#addHead(output, this.#headers);
+      this.#headers = undefined;
+      const isJoined = output.join(part);
+      spareOutput = this.#outlet.send(output.take()) ? output : undefined;
+      if (isJoined) return;
     }
-    if (!isJoined) this.#outlet.send(part);
+    if (part.length !== 0) this.#outlet.send(part);
   }
 
-  end(last: Buffer | string = '', encoding?: 'latin1'): void {
-    if (typeof last !== 'string') this.write(last);
-    // The head is ASCII, and so the same in each encoding.
-    else if (this.#head !== '' || last !== '') this.#outlet.send(Buffer.from(this.#head + last, encoding));
+  #addHead(output: Output, headers: ResponseHeaders): void {
+    const status = this.#status;
+    statusLines[status] ??= `HTTP/1.1 ${status} ${STATUS_CODES[status]}`;
+    output.line('', statusLines[status]);
+    if (Array.isArray(headers)) {
+      for (let i = 0; i < headers.length; i += 2)
+        this.#addHeader(output, headers[i] as string, headers[i + 1] as string);
+    } else for (const name of Object.keys(headers)) this.#addHeader(output, name, `${headers[name]}`);
+    if (this.#preset !== undefined) for (const [name, value] of this.#preset) output.line(name, value);
+    output.line('Date', currentDate());
+    output.line('Connection', this.#keepAlive === undefined ? 'close' : 'keep-alive');
+    if (this.#keepAlive !== undefined) output.line('Keep-Alive', this.#keepAlive);
+    output.line('', '');
+  }
+
+  #addHeader(output: Output, name: string, value: string): void {
+    this.#preset?.delete(name);
+    output.line(name, value);
+  }
+
+  end(last: Buffer | string = NOTHING, encoding?: 'latin1'): void {
+    this.write(typeof last === 'string' ? Buffer.from(last, encoding) : last);
     this.writableEnded = true;
     this.#outlet.ended();
   }

@@ -1,11 +1,11 @@
 /** Maps tokens to ACL users. The two configured tokens stand for the default user; any other is a user's credentials. */
 
 import { timingSafeEqual } from 'node:crypto';
-import type { HttpRequest } from '../messages.js';
 import { DEFAULT_USER, type User } from '../../acceptor/acl/user.js';
 import type { Access } from '../../acceptor/clients/access.js';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
+import type { HttpRequest } from '../messages.js';
 import { Problem } from '../problem.js';
 import { clientInfo } from '../request-checks.js';
 

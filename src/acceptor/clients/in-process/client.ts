@@ -52,7 +52,6 @@ export class InProcessClient {
   #head = 0;
   #onDrained: (() => void)[] = [];
   #isFull = false;
-  #flushing = false;
   #ended = false;
   /** The error for new calls, while the server has yet to answer some that were given up. */
   #refusal: string | undefined;
@@ -74,6 +73,7 @@ export class InProcessClient {
     const events = {
       received: (bytes: Buffer) => parser.feed(bytes),
       drained: () => this.#drained(),
+      collect: () => this.#writer.flush(),
       closed: () => {
         this.#failAll(new Error('the connection to the server has ended'));
         noteClosed();
@@ -115,11 +115,26 @@ export class InProcessClient {
   call(words: readonly Word[], wantsBytes = false): Promise<Reply> {
     const problem = this.problemOf(words);
     if (problem !== undefined) return Promise.reject(problem);
+    return new Promise((resolve, reject) => this.#send(words, { resolve, reject, wantsBytes }));
+  }
+
+  /** Like `Promise.all` of two calls that want bytes, but with one promise. The commands are not checked. */
+  callBoth(first: readonly Word[], second: readonly Word[]): Promise<[Reply, Reply]> {
+    if (this.isClosed || this.isStuck) return Promise.reject(this.#refusalOf(first));
     return new Promise((resolve, reject) => {
-      if (this.#calls.push({ resolve, reject, wantsBytes }) === 1) this.#onBusy?.(true);
-      this.#writer.add(words);
-      this.#flushLater();
+      let earlier: Reply = null;
+      const keep = (reply: Reply): void => {
+        earlier = reply;
+      };
+      this.#send(first, { resolve: keep, reject, wantsBytes: true });
+      this.#send(second, { resolve: (reply) => resolve([earlier, reply]), reject, wantsBytes: true });
     });
+  }
+
+  #send(words: readonly Word[], call: Call): void {
+    if (this.#calls.push(call) === 1) this.#onBusy?.(true);
+    this.#writer.add(words);
+    this.#connection.expectInput();
   }
 
   /** Like `call`, but encodes in slices, for very many calls or words. */
@@ -137,16 +152,10 @@ export class InProcessClient {
         this.#writer.word(word);
         if (i % WORDS_AT_ONCE === WORDS_AT_ONCE - 1) yield;
       }
-      this.#flushLater();
+      this.#connection.expectInput();
       yield;
     }
     return replies;
-  }
-
-  #flushLater(): void {
-    if (this.#flushing) return;
-    this.#flushing = true;
-    queueMicrotask(this.#flush);
   }
 
   protected problemOf(words: readonly Word[]): Error | undefined {
@@ -168,11 +177,6 @@ export class InProcessClient {
     if (!isMute && !UNSUPPORTED.has(name)) return undefined;
     return new Error(`${isMute ? 'client reply' : name} is not possible within the process`);
   }
-
-  readonly #flush = (): void => {
-    this.#flushing = false;
-    this.#writer.flush();
-  };
 
   /** Backpressure: resolves when the connection can accept more calls. */
   ready(): Promise<void> {

@@ -26,6 +26,8 @@ export interface InProcessEvents {
   readonly received: (bytes: Buffer) => void;
   /** Called when the input queue has emptied after `write` returned false. */
   readonly drained?: () => void;
+  /** Called at the start of a turn that `expectInput` has asked for. What it writes runs in that turn. */
+  readonly collect?: () => void;
   readonly closed: () => void;
 }
 
@@ -110,12 +112,18 @@ export class InProcessConnection {
   }
 
   #scheduleFeed(): void {
-    if (this.#isScheduled || this.#waiting.length === 0) return;
+    if (this.#waiting.length !== 0) this.expectInput();
+  }
+
+  /** Asks for a turn, so that the requests until then can be written in one piece. */
+  expectInput(): void {
+    if (this.#isScheduled) return;
     this.#isScheduled = true;
     this.#parts.dispatcher.beforeTurn(this.#feed);
   }
 
   readonly #feed = (): void => {
+    this.#events.collect?.();
     this.#isScheduled = false;
     if (this.#socket.isPaused || this.isClosed) return;
     // One read buffer per turn, as for any other client.

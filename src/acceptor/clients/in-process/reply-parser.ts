@@ -76,8 +76,10 @@ export class ReplyParser {
     }
     let at = this.#blob === undefined ? 0 : this.#fillBlob(this.#blob, bytes, 0);
     while (at < bytes.length) {
-      const end = bytes.indexOf(CR, at);
-      if (end < 0 || end + 1 >= bytes.length) {
+      // Lines are short, so a loop is faster than `indexOf`.
+      let end = at;
+      while (end < bytes.length && bytes[end] !== CR) end++;
+      if (end + 1 >= bytes.length) {
         // Another protocol may never end the line.
         if (!KINDS.includes(bytes[at] as number)) throw new Error(`no reply begins with byte ${bytes[at]}`);
         this.#line = Buffer.from(bytes.subarray(at));

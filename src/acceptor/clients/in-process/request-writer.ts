@@ -8,6 +8,14 @@ const CHUNK_BYTES = 16 * 1024;
 const COPY_MAX = 8 * 1024;
 /** Upper bound for a length line: CRLF, type byte, digits, CRLF. */
 const LENGTH_LINE = 24;
+/** A loop copies this many characters sooner than a call into Node.js. */
+const SHORT_MAX = 24;
+
+function isShortAscii(text: string): boolean {
+  if (text.length > SHORT_MAX) return false;
+  for (let i = 0; i < text.length; i++) if (text.charCodeAt(i) > 0x7f) return false;
+  return true;
+}
 
 export class RequestWriter {
   readonly #write: (bytes: Uint8Array) => void;
@@ -38,7 +46,16 @@ export class RequestWriter {
 
   #line(mark: string, count: number): void {
     this.#reserve(LENGTH_LINE);
-    this.#to += this.#chunk.write(`${mark}${count}\r\n`, this.#to, 'latin1');
+    this.#ascii(mark);
+    this.#ascii(`${count}`);
+    this.#endLine();
+  }
+
+  #ascii(text: string): void {
+    const chunk = this.#chunk;
+    const at = this.#to;
+    for (let i = 0; i < text.length; i++) chunk[at + i] = text.charCodeAt(i);
+    this.#to = at + text.length;
   }
 
   #text(text: string): void {
@@ -47,11 +64,12 @@ export class RequestWriter {
       this.#bytes(Buffer.from(text));
       return;
     }
-    const length = Buffer.byteLength(text);
+    const isShort = isShortAscii(text);
+    const length = isShort ? text.length : Buffer.byteLength(text);
     this.#line('$', length);
     this.#reserve(length + 2);
-    this.#chunk.write(text, this.#to);
-    this.#to += length;
+    if (isShort) this.#ascii(text);
+    else this.#to += this.#chunk.write(text, this.#to);
     this.#endLine();
   }
 
