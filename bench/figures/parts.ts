@@ -31,6 +31,10 @@ const OF_ONE_NODE = {
   'lts-real-log': { ...REAL_LOG, isOnLts: true },
   'lts-requests': { command: `requests --rows ${HEADLINES.join()}`, size: '--requests 64000', isOnLts: true },
   threads: { command: 'threads', size: '--rounds 3 --requests 50000', isOnLts: true },
+  protocols: {
+    command: 'protocols --only memcached,http/keys',
+    size: '--reuse --rounds 3 --seconds 1 --warmup 0.3 --keys 1000',
+  },
   tags: { command: 'cache --tags', size: '--rounds 1' },
   types: { command: 'types --only bloom,json --no-redis', size: '--rounds 3 --requests 100000' },
   'json-long': { command: 'types --only json-long --no-redis', size: '--rounds 3' },

@@ -18,6 +18,7 @@ import {
 } from './measured.js';
 import { CURVES, MISSES_TITLE } from './misses-chart.js';
 import { PART_NAMES } from './parts.js';
+import { protocolsSection } from './protocols-section.js';
 import {
   CLUSTER_ROWS,
   CURVE_SHARES,
@@ -423,6 +424,7 @@ export const SECTIONS: readonly ((stored: Stored) => string)[] = [
   ltsSection,
   floorSection,
   threadsSection,
+  protocolsSection,
   tagsSection,
   typesSection,
   searchSection,

@@ -1,31 +1,47 @@
-/** GET over HTTP, compared with a minimal `node:http` server. */
+/** HTTP: keys against Webdis and the floor, and Upstash's protocol against a minimal `node:http` server. */
 
 import { fileURLToPath } from 'node:url';
 import { Redis } from '@upstash/redis';
-import { OURS } from '../support/contestants.js';
+import { FLOOR, OURS } from '../support/contestants.js';
+import type { Peers } from '../support/peers.js';
 import { cpuSeconds } from '../support/process-stats.js';
 import type { Measurement } from '../support/rounds.js';
 import { type RunningServer, ringshardCommand, type ServerCommand } from '../support/servers.js';
 import type { Options } from './options.js';
-import { CONNECTIONS, load, type Protocol, VALUE_BYTES } from './protocol.js';
+import { CONNECTIONS, FLOOR_COMMAND, load, type Protocol, VALUE } from './protocol.js';
+import { startWebdis, WEBDIS } from './webdis.js';
 
 const KEYS = 1000;
-const VALUE = 'x'.repeat(VALUE_BYTES);
 const TOKEN = 'bench';
 
-export function httpKeys(options: Options): Protocol {
-  const run = (server: RunningServer): Promise<Measurement> =>
-    load(server, 'http', ['--workload', 'get', ...(server.name === OURS ? ['--preload'] : [])], {
-      ...options,
-      keys: KEYS,
-    });
-  return { commands: commandsOf(VALUE, ['--http-port', '{port}']), cases: [{ name: 'GET of a key, keep-alive', run }] };
+export function httpKeys(options: Options, { versions, redisPeers: [redis] }: Peers): Protocol {
+  const run = (server: RunningServer, workload: 'get' | 'set', isMissing = false): Promise<Measurement> => {
+    const key = isMissing ? 'missing-{key}' : '{key}';
+    // With `.txt`, Webdis too returns the bare value with an ETag, or 404.
+    const path =
+      server.name === WEBDIS
+        ? `/${workload.toUpperCase()}/${key}.txt`
+        : `/${server.name === OURS ? 'v1/keys/' : ''}${key}`;
+    const preload = workload === 'set' && server.name !== FLOOR ? ['--preload'] : [];
+    return load(server, 'http', ['--workload', workload, ...preload], { ...options, keys: KEYS }, { path, isMissing });
+  };
+  return {
+    commands: [FLOOR_COMMAND, ours('--http-port', '{port}')],
+    startPeer: redis !== undefined && WEBDIS in versions ? () => startWebdis(redis) : undefined,
+    cases: [
+      // First, because it also stores the keys.
+      { name: 'PUT', run: (server) => run(server, 'set') },
+      { name: 'GET, a hit', run: (server) => run(server, 'get') },
+      { name: 'GET, a miss', run: (server) => run(server, 'get', true) },
+    ],
+  };
 }
 
 export function upstash(options: Options): Protocol {
   const flags = ['--http-port', '0', '--upstash-port', '{port}', '--upstash-token', TOKEN];
+  const args = [fileURLToPath(new URL('./bare.mjs', import.meta.url)), '{port}', JSON.stringify({ result: VALUE })];
   return {
-    commands: commandsOf(JSON.stringify({ result: VALUE }), flags),
+    commands: [{ name: 'bare', file: process.execPath, args, ready: 'connect' }, ours(...flags)],
     cases: [{ name: 'GET by @upstash/redis, not pipelined', run: (server) => getWithUpstash(server, options) }],
   };
 }
@@ -53,11 +69,6 @@ async function getWithUpstash({ port, pid }: RunningServer, { smoke, seconds, wa
   return { perSecond: (count / ms) * 1000, cpuUs: isKnown ? ((cpuAfter - cpuBefore) / count) * 1e6 : undefined };
 }
 
-/** The bare server, which replies with `constant`, and ringshard. */
-function commandsOf(constant: string, flags: readonly string[]): ServerCommand[] {
-  const script = fileURLToPath(new URL('./bare.mjs', import.meta.url));
-  return [
-    { name: 'bare', file: process.execPath, args: [script, '{port}', constant], ready: 'connect' },
-    ringshardCommand(OURS, ['--port', '0', '--http-bind', '127.0.0.1', ...flags]),
-  ];
+function ours(...flags: string[]): ServerCommand {
+  return ringshardCommand(OURS, ['--port', '0', '--shards', '1', '--http-bind', '127.0.0.1', ...flags]);
 }

@@ -1,7 +1,7 @@
 /** `npm run bench -- protocols`: memcached, HTTP, TLS and PUBLISH, each against its usual server. See `--help`. */
 import { makeCertificates } from '../support/certificates.js';
 import { type Column, REDIS_COLUMNS } from '../support/comparison.js';
-import { OURS } from '../support/contestants.js';
+import { FLOOR, OURS } from '../support/contestants.js';
 import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';
 import { Metrics } from '../support/metrics.js';
@@ -10,18 +10,27 @@ import { findPeers, type Peers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { addMeasurement, rotated } from '../support/rounds.js';
 import { printProgress, runBenchmark } from '../support/run.js';
-import { memcachedCommand, redisCommand, ringshardCommand, withServers } from '../support/servers.js';
+import {
+  memcachedCommand,
+  type RunningServer,
+  redisCommand,
+  ringshardCommand,
+  withServers,
+} from '../support/servers.js';
 import { httpKeys, upstash } from './http.js';
 import { COMMAND_LINE, type Options, PROTOCOLS } from './options.js';
-import { CONNECTIONS, load, type Protocol, VALUE_BYTES } from './protocol.js';
+import { CONNECTIONS, FLOOR_COMMAND, load, type Protocol, VALUE_BYTES } from './protocol.js';
 import { pubsub } from './pubsub.js';
+import { WEBDIS, withWebdis } from './webdis.js';
 
 const MEBIBYTES = 1024;
 const COLUMNS: readonly Column[] = [
   ...REDIS_COLUMNS,
   { name: 'memcached', title: 'memcached', role: 'peer' },
+  { name: WEBDIS, title: 'Webdis', role: 'peer' },
   { name: 'bare', title: 'bare node:http', role: 'peer' },
   { name: OURS, title: 'ringshard', role: 'ours' },
+  { name: FLOOR, title: 'floor', role: 'ours' },
   { name: 'relay', title: 'relay', role: 'ours' },
 ];
 
@@ -32,19 +41,25 @@ function getsAndSets(
   ...args: string[]
 ): Protocol['cases'] {
   return depths.flatMap((depth) =>
-    (options.smoke ? ['mixed'] : ['get', 'set']).map((workload) => ({
+    (options.smoke ? ['get'] : ['get', 'set']).map((workload) => ({
       name: `${workload}, pipeline ${depth}`,
-      run: (server) => load(server, scheme, ['--workload', workload, '-P', `${depth}`, '--preload', ...args], options),
+      run: (server) =>
+        load(
+          server,
+          scheme,
+          ['--workload', workload, '-P', `${depth}`, ...(server.name === FLOOR ? [] : ['--preload']), ...args],
+          options,
+        ),
     })),
   );
 }
 
 function memcached({ versions }: Peers, cases: Protocol['cases']): Protocol {
-  const ports = ['--port', '{port2}', '--memcached-port', '{port}'];
+  const ports = ['--port', '{port2}', '--memcached-port', '{port}', '--http-port', '0'];
   const ours = ringshardCommand(OURS, [...ports, '--maxmemory', `${MEBIBYTES}mb`, '--shards', '1']);
   const usual = memcachedCommand(MEBIBYTES);
   const theirs = { ...usual, args: [...usual.args, '-U', '{port}', '-t', '1'] };
-  return { commands: versions.memcached === undefined ? [ours] : [theirs, ours], cases };
+  return { commands: [...(versions.memcached === undefined ? [] : [theirs]), ours, FLOOR_COMMAND], cases };
 }
 
 async function tls(options: Options, { redisPeers }: Peers): Promise<Protocol> {
@@ -73,20 +88,41 @@ const MAKERS: Record<(typeof PROTOCOLS)[number], (options: Options, peers: Peers
   pubsub,
 };
 
+async function withServersOf(
+  { commands, startPeer }: Protocol,
+  use: (servers: readonly RunningServer[]) => Promise<void>,
+): Promise<void> {
+  const peer = await startPeer?.();
+  await withServers(commands, (servers) => use(servers.concat(peer ?? []))).finally(() => peer?.stop());
+}
+
+async function measureRound(
+  metrics: Metrics,
+  section: string,
+  { cases }: Protocol,
+  servers: readonly RunningServer[],
+  round: number,
+): Promise<void> {
+  for (const { name, run } of cases) {
+    for (const server of rotated(servers, round))
+      addMeasurement(metrics, name, server.name, round, await run(server), section);
+  }
+}
+
 await runBenchmark(COMMAND_LINE, async (options) => {
-  const peers = findPeers([...REDIS_AND_VALKEY, 'memcached']);
+  const peers = withWebdis(findPeers([...REDIS_AND_VALKEY, 'memcached']));
   const metrics = new Metrics();
   for (const protocol of PROTOCOLS.filter((name) => matchesFilter(options.only, name))) {
     printProgress(`${protocol}\n`);
-    const { commands, cases } = await MAKERS[protocol](options, peers);
-    for (let round = 0; round < options.rounds; round++) {
-      // Fresh servers, so that one lucky or unlucky JIT compilation cannot bias every round.
+    const made = await MAKERS[protocol](options, peers);
+    const all = Array.from({ length: options.rounds }, (_, round) => round);
+    // With fresh servers, one lucky or unlucky JIT compilation cannot bias every round.
+    for (const rounds of options.reuse ? [all] : all.map((round) => [round])) {
       await metrics.attempt(protocol, () =>
-        withServers(rotated(commands, round), async (servers) => {
-          for (const { name, run } of cases) {
-            for (const server of servers)
-              addMeasurement(metrics, name, server.name, round, await run(server), protocol);
-          }
+        withServersOf(made, async (servers) => {
+          if (options.reuse)
+            for (const { run } of made.cases) await run(servers.find(({ name }) => name === OURS) as RunningServer);
+          for (const round of rounds) await measureRound(metrics, protocol, made, servers, round);
         }),
       );
     }

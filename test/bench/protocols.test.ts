@@ -6,9 +6,11 @@ it('bench:protocols measures each protocol on ringshard and on its peers', { tim
   const { json } = await runBench('protocols', ['--smoke', '--relay']);
   const redis = ['redis', 'valkey'].filter((name) => `${name}-server` in json.machine.peers);
   const memcached = 'memcached' in json.machine.peers ? ['memcached'] : [];
+  const webdis = 'webdis' in json.machine.peers && redis.length !== 0 ? ['webdis'] : [];
   for (const [protocol, count, peers] of [
-    ['memcached', 3, memcached],
-    ['http', 2, ['bare']],
+    ['memcached', 3, [...memcached, 'floor']],
+    ['http/keys', 3, [...webdis, 'floor']],
+    ['http/upstash', 1, ['bare']],
     ['tls', 1, redis],
     ['pubsub', 5, [...redis, 'relay']],
   ] as const) {
