@@ -80,6 +80,8 @@ export const GATE = [
   ...allIn('simulation', 'released'),
   // The commands against their models and against Redis, their order, and pushes
   ...filesIn('fuzz', 'fuzz blocking/blocking scripts/scripts tags/tags order/order redis/redis modes/pushes/pushes'),
+  // Plain HTTP requests against node:http
+  ...filesIn('fuzz', 'http/http'),
   // What a full cache keeps
   ...filesIn('unit/engine', 'eviction-recent hash/compression'),
   // The features of one server
