@@ -3,7 +3,7 @@
 import { STATUS_CODES } from 'node:http';
 import { ReplyError } from '../acceptor/clients/in-process/reply-parser.js';
 import { ownValue } from '../base/own.js';
-import type { HttpResponse, ResponseHeaders } from './messages.js';
+import type { HttpResponse } from './messages.js';
 
 export const PROBLEM_TYPE = 'application/problem+json';
 
@@ -23,7 +23,6 @@ export class Problem extends Error {
   /** First word of the command's error reply. */
   readonly code: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
-  #body: string | undefined;
 
   constructor(status: number, detail: string, headers: Readonly<Record<string, string>> = {}, code?: string) {
     super(detail);
@@ -35,8 +34,7 @@ export class Problem extends Error {
   get body(): string {
     const { status, message: detail, code } = this;
     const title = TITLES[status];
-    this.#body ??= `${JSON.stringify({ type: 'about:blank', title, status, detail, ...(code === undefined ? {} : { code }) })}\n`;
-    return this.#body;
+    return `${JSON.stringify({ type: 'about:blank', title, status, detail, ...(code === undefined ? {} : { code }) })}\n`;
   }
 }
 
@@ -80,10 +78,9 @@ export function sendProblem(res: HttpResponse, problem: Problem, format: Problem
   }
   const { status, headers } = problem;
   const body = format.bodyOf(problem);
-  const all: ResponseHeaders = { 'Content-Type': format.type, 'Content-Length': Buffer.byteLength(body) };
   // Close the connection instead of draining an unread body.
-  if (!res.req.complete) all.Connection = 'close';
-  Object.assign(all, headers);
-  res.writeHead(status, all);
+  const ends = res.req.complete ? {} : { Connection: 'close' };
+  const length = Buffer.byteLength(body);
+  res.writeHead(status, { 'Content-Type': format.type, 'Content-Length': length, ...ends, ...headers });
   res.end(res.req.method === 'HEAD' ? undefined : body);
 }

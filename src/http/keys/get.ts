@@ -4,7 +4,7 @@ import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { JsonText } from '../json/reply-text.js';
 import { walkJson, withoutBom } from '../json/walk.js';
-import { Problem, sendProblem } from '../problem.js';
+import { PROBLEM_TYPE, Problem } from '../problem.js';
 import { checkParameters } from '../target.js';
 import { formOf } from './accept.js';
 import { etagInSlices, isNotModified, jsonTagOf, TAGGED_MAX } from './etag.js';
@@ -25,8 +25,9 @@ const INLINE_MAX = 4096;
 /** Attempts to read a value whose type, or for a range whose length, keeps changing. */
 const TRIES = 3;
 
-/** Made once, and not thrown for a simple miss: either would cost more than the rest of the request. */
 export const NOT_FOUND: Problem = new Problem(404, 'there is no such key');
+const MISS_BODY = Buffer.from(NOT_FOUND.body);
+const MISS_HEADERS = ['Content-Type', PROBLEM_TYPE, 'Content-Length', String(MISS_BODY.length)];
 
 export async function getKey(request: KeyRequest, attempt = 1): Promise<void> {
   const { req, query, client, key } = request;
@@ -44,7 +45,7 @@ export async function getKey(request: KeyRequest, attempt = 1): Promise<void> {
       }
     }
     const [value, ttlMs] = await client.callBoth(['GET', key], ['PTTL', key]);
-    if (value === null) return sendProblem(request.res, NOT_FOUND);
+    if (value === null) return sendMiss(request);
     checkPageParameters(query, 'string');
     const tagging = etagInSlices(request.context.server, value as Buffer);
     const etag = typeof tagging === 'object' ? await tagging : tagging;
@@ -93,7 +94,17 @@ function send(
     return;
   }
   headers.push('Content-Length', String(body.length));
-  res.writeHead(200, headers);
+  sendWhole(request, 200, headers, body);
+}
+
+/** Like throwing NOT_FOUND, which would cost as much as the rest of the request. */
+export function sendMiss(request: KeyRequest): void {
+  if (!request.req.complete) throw NOT_FOUND;
+  sendWhole(request, 404, MISS_HEADERS, MISS_BODY);
+}
+
+function sendWhole({ req, res }: KeyRequest, status: number, headers: string[], body: Buffer): void {
+  res.writeHead(status, headers);
   if (req.method === 'HEAD') res.end();
   else if (body.length > INLINE_MAX || 'wholeBody' in req) res.end(body);
   else res.end(body.toString('latin1'), 'latin1');

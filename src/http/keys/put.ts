@@ -18,11 +18,11 @@ import type { Held } from '../../coordinator/handlers/compare-and-set/hold-key.j
 import { mediaTypeOf, readBody } from '../body.js';
 import { readEdits } from '../json/edits/read.js';
 import { walkJson, withoutBom } from '../json/walk.js';
-import { Problem, sendProblem } from '../problem.js';
+import { Problem } from '../problem.js';
 import { sendEmpty } from '../send.js';
 import { checkParameters } from '../target.js';
 import { collectionTagOf, conditionOf, etagInSlices, jsonTagOf, matches, type TagCondition } from './etag.js';
-import { NOT_FOUND } from './get.js';
+import { NOT_FOUND, sendMiss } from './get.js';
 import { existsBesideWrite, KEYS_PATH, type KeyRequest } from './key-request.js';
 import { refuseEncoding, requestedEncoding, requestedType } from './parameters.js';
 import { ttlMs, ttlWords } from './ttl.js';
@@ -212,6 +212,6 @@ export async function deleteKey(request: KeyRequest): Promise<void> {
       if (held.type === 0) throw NOT_FOUND;
       return { kind: 'delete' };
     });
-  } else if ((await client.call(['DEL', key])) === 0) return sendProblem(res, NOT_FOUND);
+  } else if ((await client.call(['DEL', key])) === 0) return sendMiss(request);
   sendEmpty(res, 204);
 }
