@@ -151,8 +151,7 @@ export class PlainConnection implements Outlet {
     }
     this.#response = undefined;
     if (this.#unread !== NOTHING) {
-      // Not from within the handler of the previous request.
-      queueMicrotask(() => this.#isOpen && this.#take(this.#unread, this.#unread.length));
+      this.#take(this.#unread, this.#unread.length);
       return;
     }
     this.#setPaused(false);

@@ -3,7 +3,7 @@ import { STATUS_CODES } from 'node:http';
 import type { HttpResponse, PlainRequest, ResponseHeaders } from '../messages.js';
 import { Output } from './output.js';
 
-const NOTHING = Buffer.alloc(0);
+const NOTHING: Buffer = Buffer.alloc(0);
 
 /** The response's side of a connection. */
 export interface Outlet {
@@ -27,12 +27,20 @@ function currentDate(): string {
   return date;
 }
 
+/** The responses of a turn leave together. Their handlers stay in the CPU's caches when no system call comes between. */
+const ending: PlainResponse[] = [];
+
+function finishAll(): void {
+  for (const response of ending.splice(0)) response.finish();
+}
+
 export class PlainResponse implements HttpResponse {
   readonly req: PlainRequest;
   writableEnded = false;
   readonly #outlet: Outlet;
   readonly #keepAlive: string | undefined;
   #status = 0;
+  #last = NOTHING;
   #preset: Map<string, string> | undefined;
   /** Kept until they leave with the first part of the body. */
   #headers: ResponseHeaders | undefined;
@@ -92,7 +100,13 @@ export class PlainResponse implements HttpResponse {
   }
 
   end(last: Buffer | string = NOTHING, encoding?: 'latin1'): void {
-    this.write(typeof last === 'string' ? Buffer.from(last, encoding) : last);
+    this.#last = typeof last === 'string' ? Buffer.from(last, encoding) : last;
+    if (ending.push(this) === 1) queueMicrotask(finishAll);
+  }
+
+  /** Sends what `end` was given. */
+  finish(): void {
+    this.write(this.#last);
     this.writableEnded = true;
     this.#outlet.ended();
   }
