@@ -19,6 +19,7 @@ import {
 import { CURVES, MISSES_TITLE } from './misses-chart.js';
 import { pagesSection } from './pages.js';
 import { PART_NAMES } from './parts.js';
+import { protocolsSection } from './protocols-section.js';
 import {
   CLUSTER_ROWS,
   CURVE_SHARES,
@@ -425,6 +426,7 @@ export const SECTIONS: readonly ((stored: Stored) => string)[] = [
   ltsSection,
   floorSection,
   threadsSection,
+  protocolsSection,
   tagsSection,
   typesSection,
   searchSection,

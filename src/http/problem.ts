@@ -1,8 +1,9 @@
 /** Error responses as application/problem+json (RFC 9457). */
 
-import { type ServerResponse, STATUS_CODES } from 'node:http';
+import { STATUS_CODES } from 'node:http';
 import { ReplyError } from '../acceptor/clients/in-process/reply-parser.js';
 import { ownValue } from '../base/own.js';
+import type { HttpResponse } from './messages.js';
 
 export const PROBLEM_TYPE = 'application/problem+json';
 
@@ -70,7 +71,7 @@ export interface ProblemFormat {
 
 export const PROBLEM_JSON: ProblemFormat = { type: PROBLEM_TYPE, bodyOf: ({ body }) => body };
 
-export function sendProblem(res: ServerResponse, problem: Problem, format: ProblemFormat = PROBLEM_JSON): void {
+export function sendProblem(res: HttpResponse, problem: Problem, format: ProblemFormat = PROBLEM_JSON): void {
   if (res.headersSent) {
     res.destroy();
     return;

@@ -1,5 +1,5 @@
 /** Checks that router.ts and upgrade.ts apply to every request: Host, Origin (CORS) and authentication. */
-import type { IncomingMessage, ServerResponse } from 'node:http';
+
 import { isIP } from 'node:net';
 import type { User } from '../acceptor/acl/user.js';
 import { DEFAULT_USER } from '../acceptor/acl/user.js';
@@ -9,6 +9,7 @@ import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import { type Command, commandByFullName } from '../config/commands/table.js';
 import { isLoopback } from '../rings/messages/client-address.js';
+import type { HttpRequest, HttpResponse } from './messages.js';
 import { Problem } from './problem.js';
 import { SERVER, type Target } from './target.js';
 
@@ -27,8 +28,8 @@ const SAFE_METHODS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
  */
 export function admit(
   { access, config }: Environment & ClientParts,
-  req: IncomingMessage,
-  res: ServerResponse,
+  req: HttpRequest,
+  res: HttpResponse,
   target: Target,
   ticketUser?: User,
 ): User | undefined {
@@ -54,27 +55,27 @@ export function admit(
  * The request's host. An absolute-form target overrides the Host header (RFC 9112, 3.2.2). Undefined for HTTP/1.0
  * without a host, which load balancers use for health checks and browsers never send.
  */
-export function hostOf({ headers, httpVersion }: IncomingMessage, target: Target): string | undefined {
+export function hostOf({ headers, httpVersion }: HttpRequest, target: Target): string | undefined {
   return target.host ?? headers.host ?? (httpVersion === '1.0' ? undefined : '');
 }
 
 /** Health checks reveal no stored data and need no password. */
-function isPublic({ method }: IncomingMessage, { path }: Target): boolean {
+function isPublic({ method }: HttpRequest, { path }: Target): boolean {
   return PUBLIC_PATHS.has(path) || (method === 'OPTIONS' && (path === '/' || path === SERVER));
 }
 
 /** Node uses the first Host header, but a proxy may have used another. */
-function hasSeveralHosts({ rawHeaders }: IncomingMessage): boolean {
+function hasSeveralHosts({ rawHeaders }: HttpRequest): boolean {
   let hosts = 0;
   for (let i = 0; i < rawHeaders.length; i += 2) {
     const name = rawHeaders[i] as string;
-    if (name.length === 4 && name.toLowerCase() === 'host') hosts++;
+    if (name === 'Host' || (name.length === 4 && name.toLowerCase() === 'host')) hosts++;
   }
   return hosts > 1;
 }
 
 /** The user matching the credentials. Without credentials, the default user if it needs no password. */
-function userOf(access: Access, req: IncomingMessage): User | undefined {
+function userOf(access: Access, req: HttpRequest): User | undefined {
   const given = credentialsOf(req.headers.authorization, access.users);
   if (given !== undefined) return access.userOf(given.user, given.password, 'HTTP', () => clientInfo(req));
   return access.users.default.isOpen ? access.users.default : undefined;
@@ -84,7 +85,7 @@ function userOf(access: Access, req: IncomingMessage): User | undefined {
 export function assertMayRun(
   access: Access,
   user: User,
-  req: IncomingMessage | undefined,
+  req: HttpRequest | undefined,
   ...names: readonly string[]
 ): void {
   for (const name of names) {
@@ -95,7 +96,7 @@ export function assertMayRun(
 }
 
 /** Describes the client for ACL LOG; HTTP clients have no CLIENT LIST entry. */
-export function clientInfo({ socket }: IncomingMessage): string {
+export function clientInfo({ socket }: HttpRequest): string {
   return `addr=${socket.remoteAddress ?? '?'}:${socket.remotePort ?? 0} name=http`;
 }
 
@@ -113,8 +114,8 @@ export function isForbiddenOrigin(origin: string, host: string, allowed: readonl
  * response. Returns true after answering a preflight.
  */
 export function applyCors(
-  req: IncomingMessage,
-  res: ServerResponse,
+  req: HttpRequest,
+  res: HttpResponse,
   origin: string,
   host: string,
   allowed: readonly string[],
@@ -151,7 +152,8 @@ interface Credentials {
  * user exists.
  */
 export function credentialsOf(header: string | undefined, users: Users): Credentials | undefined {
-  const match = /^(bearer|basic) +(\S+)$/i.exec(header ?? '');
+  if (header === undefined) return undefined;
+  const match = /^(bearer|basic) +(\S+)$/i.exec(header);
   const [, scheme = '', given = ''] = match ?? [];
   if (scheme === '') return undefined;
   const isToken = scheme.toLowerCase() === 'bearer';
@@ -169,13 +171,20 @@ function hostName(header: string): string {
   return (match?.[1] ?? '').toLowerCase().replace(/^\[|\]$/g, '');
 }
 
+/** The last Host header that is accepted whatever the options say. Most requests repeat it. */
+let lastSafeHost = 'localhost';
+
 /**
  * Checks the Host header, against DNS rebinding. A site can point its own name at the server to become same-origin, but
  * the Host header still carries that name. IP addresses cannot be rebound, so they are always accepted.
  */
 export function isKnownHost(header: string, names: readonly string[]): boolean {
+  if (header === lastSafeHost) return true;
   const name = hostName(header).replace(/\.$/, '');
   if (name === '') return false;
-  if (name === 'localhost' || name.endsWith('.localhost') || isIP(name) !== 0) return true;
+  if (name === 'localhost' || name.endsWith('.localhost') || isIP(name) !== 0) {
+    lastSafeHost = header;
+    return true;
+  }
   return names.includes('*') || names.includes(name);
 }

@@ -22,7 +22,7 @@ import { Problem } from '../problem.js';
 import { sendEmpty } from '../send.js';
 import { checkParameters } from '../target.js';
 import { collectionTagOf, conditionOf, etagInSlices, jsonTagOf, matches, type TagCondition } from './etag.js';
-import { notFound } from './get.js';
+import { NOT_FOUND, sendMiss } from './get.js';
 import { existsBesideWrite, KEYS_PATH, type KeyRequest } from './key-request.js';
 import { refuseEncoding, requestedEncoding, requestedType } from './parameters.js';
 import { ttlMs, ttlWords } from './ttl.js';
@@ -209,9 +209,9 @@ export async function deleteKey(request: KeyRequest): Promise<void> {
     const reads = hasTags(ifMatch, ifNone) ? 'digest' : 'string';
     await compareAndSet(context.server, request, reads, async (held): Promise<Change> => {
       await checkConditions(context.server, held, ifMatch, ifNone);
-      if (held.type === 0) throw notFound();
+      if (held.type === 0) throw NOT_FOUND;
       return { kind: 'delete' };
     });
-  } else if ((await client.call(['DEL', key])) === 0) throw notFound();
+  } else if ((await client.call(['DEL', key])) === 0) return sendMiss(request);
   sendEmpty(res, 204);
 }
