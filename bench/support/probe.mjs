@@ -10,6 +10,8 @@ import { ORDER } from '../../dist/engine/layout/control.js';
 import { CONTROL } from '../../dist/engine/layout/memory.js';
 
 const THREADS_MAX = 256;
+// Otherwise the shards' rounds would count as steps of the acceptor.
+if (isMainThread) process.argv.push('--debug-shard-threads', 'yes');
 if (isMainThread) setEnvironmentData('steps', new SharedArrayBuffer(4 * THREADS_MAX));
 /** Microseconds: the acceptor's, the consensus thread's, then the shards'. */
 const longest = new Uint32Array(getEnvironmentData('steps'));

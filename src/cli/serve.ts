@@ -3,6 +3,7 @@ import { setEnvironmentData } from 'node:worker_threads';
 import { humanBytes } from '../base/human-bytes.js';
 import { isBug } from '../base/is-bug.js';
 import { Logger } from '../base/logger/index.js';
+import { prepareYoungLimit } from '../base/system/young-generation.js';
 import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
 import { describePersistence } from '../lifecycle/durability/stored-data.js';
 import { Node } from '../lifecycle/node.js';
@@ -17,9 +18,13 @@ import { raise } from './shared/signals.js';
 import { shrinkHeapWhenIdle } from './shrink-heap.js';
 import { StopSignals } from './stop-signals.js';
 
+/** A thread takes 10 MiB for each shard, which is not worth it while the main thread has time to spare. */
+const DEFERRAL = { busyMs: 200, withLog: true };
+
 export async function serve({ config, file, warnings, defaults }: ServeLine): Promise<void> {
   // There is no host program, so the threads run the process's preloads too (bundle/start-thread.ts).
   setEnvironmentData('ringshard:standalone', true);
+  const limitYoung = prepareYoungLimit();
   let log: Logger;
   try {
     log = new Logger({
@@ -48,6 +53,7 @@ export async function serve({ config, file, warnings, defaults }: ServeLine): Pr
       config: live,
       log,
       preloadsLua: true,
+      deferral: DEFERRAL,
       onEnd: (exitCode, reason) => {
         if (reason !== undefined) log.warning(`The server ends: ${reason}`);
         exit(pidFile, log, exitCode);
@@ -58,6 +64,7 @@ export async function serve({ config, file, warnings, defaults }: ServeLine): Pr
     reloadOnSignal(server, log);
     // Log readiness last: a supervisor waiting for that line may send a signal at once.
     logReady(server, log);
+    limitYoung();
     shrinkHeapWhenIdle();
   } catch (error) {
     if (isBug(error)) log.bug('the start has failed unexpectedly', error);

@@ -2,6 +2,7 @@
 
 import type { LockOptions } from '../base/files/lock/lock-directory.js';
 import { isBug } from '../base/is-bug.js';
+import { growYoungIfCostly } from '../base/system/young-generation.js';
 import type { ToConsensus } from '../rings/messages/consensus.js';
 import { limitLitter } from '../shards/wasm/litter.js';
 import { finishFirstSnapshot, forgetEnds } from './compaction/first-snapshot.js';
@@ -90,6 +91,7 @@ function start(directories: Directories, leaderless: Leaderless | undefined): vo
   );
 }
 
+growYoungIfCostly();
 limitLitter(2 * settings.bufferBytes);
 if (settings.isDiskless)
   node = new ConsensusNode(new MemoryLog(initial, settings.cacheBytes), undefined, [], undefined, undefined);

@@ -28,7 +28,7 @@ import { hashKey, makeMemories } from './memories.js';
 import { withHeldClients } from './place/held-clients.js';
 import { leaveRoster } from './place/leaving.js';
 import type { Placement } from './place/placement.js';
-import { startShardThreads } from './shard-threads.js';
+import { type Deferral, startShardThreads } from './shard-threads.js';
 import { Shutdown } from './shutdown.js';
 import type { Snapshots } from './snapshot/snapshots.js';
 import { SpareMemory } from './spare-memory.js';
@@ -55,8 +55,8 @@ export interface ServerOptions {
   readonly isFresh?: boolean;
   /** Serves only clients within the process. */
   readonly hasNoPort?: boolean;
-  /** Starts the shards' threads only when they have enough work, unless there is a log or `dispatch` is `ring`. */
-  readonly defersThreads?: boolean;
+  /** Starts the shards' threads only when they have enough work, unless the configuration asks for them. */
+  readonly deferral?: Deferral | undefined;
   /** Loads Lua at the start. Otherwise the first script does, and delays all clients for some milliseconds. */
   readonly preloadsLua?: boolean;
   /** Uses the build of the engine that has assertions. */
@@ -263,7 +263,7 @@ export class Server {
     this.listeners = new Listeners(parts);
     const { pool, supervisor } = startShardThreads({
       ...{ server: parts, module, memories },
-      defersThreads: options.defersThreads === true && !isLogged && config.current.dispatch !== 'ring',
+      deferral: options.deferral,
       isReplica: () => this.durability !== undefined,
       giveUp: (reason) => void this.#endBySelf(1, this.durability?.explain(reason) ?? reason),
     });

@@ -37,7 +37,7 @@ const MIB = 1024 * 1024;
 const CAPACITY_MIN = 4 * MIB;
 const CAPACITY_MAX = 16 * MIB;
 
-/** The ring gets about `bytes`. All of it becomes resident. */
+/** The ring gets about `bytes`. A burst makes all of it resident. */
 export function reserveLane(bytes: number = CAPACITY_MAX): SharedArrayBuffer {
   const capacity = Math.min(Math.max(2 ** Math.floor(Math.log2(bytes)), CAPACITY_MIN), CAPACITY_MAX);
   const buffer = new SharedArrayBuffer(DATA + capacity);
@@ -87,6 +87,7 @@ export class LaneMemory {
       tail: PROPOSALS_TAIL,
       data: DATA,
       capacity: buffer.byteLength - DATA,
+      wrapsEarly: true,
     };
     this.roomWanted = new Flag(this.words, SPACE_WANTED);
     this.behind = new Flag(this.words, BEHIND);

@@ -26,7 +26,17 @@ export interface RingMemory {
   readonly data: number;
   /** Size of the record area in bytes, a power of two. */
   readonly capacity: number;
+  /**
+   * Whether the producer wraps around early while the consumer keeps up, so that the rest of the ring becomes resident
+   * only in a burst. `moveHead` cannot recover such a ring, because a pad may take more than half of it.
+   */
+  readonly wrapsEarly?: boolean;
 }
+
+/** An early wrap needs this many bytes before it, and HEADROOM times those that are in use. */
+const LAP_MIN = 256 * 1024;
+/** Until the consumer has passed the pad, only the space before it is free. */
+const HEADROOM = 4;
 
 /** Rounds `bytes` up to the record alignment. */
 export function recordSize(bytes: number): number {
@@ -39,6 +49,7 @@ export class RingProducer {
   readonly #tail: number;
   readonly #data: number;
   readonly #capacity: number;
+  readonly #lapMin: number;
   /** Position of the next record. The consumer cannot yet see anything after `#published`. */
   #position: number;
   #published: number;
@@ -50,6 +61,7 @@ export class RingProducer {
     this.#tail = memory.tail >> 2;
     this.#data = memory.data;
     this.#capacity = memory.capacity;
+    this.#lapMin = memory.wrapsEarly === true ? LAP_MIN : memory.capacity;
     this.#position = Atomics.load(this.#words, this.#head) >>> 0;
     this.#published = this.#position;
     this.#consumed = Atomics.load(this.#words, this.#tail) >>> 0;
@@ -78,7 +90,7 @@ export class RingProducer {
     const toEnd = this.#capacity - index;
     const needed = size <= toEnd ? size : size + toEnd;
     if (!this.#hasFree(needed)) return -1;
-    if (size <= toEnd) return this.#data + index;
+    if (size <= toEnd && (index < this.#lapMin || !this.#hasHeadroom(index, size))) return this.#data + index;
     this.#words[(this.#data + index) >> 2] = toEnd | RING_PAD;
     this.#position = (this.#position + toEnd) >>> 0;
     return this.#data;
@@ -98,6 +110,11 @@ export class RingProducer {
   }
 
   claimed = 0;
+
+  #hasHeadroom(index: number, size: number): boolean {
+    this.#consumed = Atomics.load(this.#words, this.#tail) >>> 0;
+    return HEADROOM * (this.used + size) <= index;
+  }
 
   #hasFree(bytes: number): boolean {
     if (this.used + bytes <= this.#capacity) return true;

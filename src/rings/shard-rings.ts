@@ -43,7 +43,14 @@ export function replyRing(words: Int32Array): RingMemory {
 }
 
 export function commitRing(words: Int32Array): RingMemory {
-  return { words, head: CONTROL + COMMITS_HEAD, tail: CONTROL + COMMITS_TAIL, data: COMMITS, capacity: COMMITS_SIZE };
+  return {
+    words,
+    head: CONTROL + COMMITS_HEAD,
+    tail: CONTROL + COMMITS_TAIL,
+    data: COMMITS,
+    capacity: COMMITS_SIZE,
+    wrapsEarly: true,
+  };
 }
 
 /** Byte offset of the doorbell of the thread whose memory this is. */

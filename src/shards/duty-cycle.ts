@@ -161,9 +161,13 @@ export class DutyCycle {
     return this.#lock.holder() === OWNER_ACCEPTOR;
   }
 
-  /** Gives the shard up, so that another cycle can take over. Returns false if work is still under way. */
+  /**
+   * Gives the shard up, or returns false if it cannot yet. A stop waits for all work. Otherwise another cycle continues
+   * the jobs and the snapshot, whose state is in the shard's memory.
+   */
   leave(): boolean {
-    if (this.#hasUnfinished() || (this.#walker.isBusy && this.#order.get() !== ORDER_STOP)) return false;
+    const hasOwnState = this.#unfinished !== undefined || this.#notes.hasBacklog || this.#loader.isBusy;
+    if (hasOwnState || (this.#order.get() === ORDER_STOP && this.#hasUnfinished())) return false;
     this.#bell.cancel();
     this.#release();
     return true;

@@ -4,13 +4,6 @@ import type { Doorbell } from '../rings/doorbell.js';
 import { type Clock, DutyCycle } from './duty-cycle.js';
 import type { Engine } from './wasm/engine.js';
 
-/**
- * A shard needs a thread once its rounds have taken BUSY_MS out of TIME_WINDOW_MS. Starting one costs about as much.
- */
-const BUSY_MS = 50;
-const TIME_WINDOW_MS = 1000;
-/** A round counts for at most this, because a longer one was probably interrupted, or had to be compiled. */
-const ROUND_MAX_MS = 0.5;
 /** A shorter pause only yields to the event loop. */
 const TIMER_MIN_MS = 1;
 
@@ -45,9 +38,9 @@ export interface InlineCycleOptions {
   readonly bell: Doorbell;
   /** Monotonic milliseconds. */
   readonly elapsed: () => number;
-  /** Called when the shard has enough work for a thread. */
-  readonly onBusy: () => void;
-  /** Whether to end once nothing is under way. Ring the bell when that changes. */
+  /** Called with the times at which a round has begun and ended. */
+  readonly onRound: (start: number, end: number) => void;
+  /** Whether to end as soon as the cycle can. Ring the bell when that changes. */
   readonly shouldLeave: () => boolean;
   /** Whether to end at once. */
   readonly isAbandoned: () => boolean;
@@ -55,9 +48,7 @@ export interface InlineCycleOptions {
 
 /** Rejects if the engine fails, like the task of a thread. While it sleeps, it does not keep the process alive. */
 export async function runInline(options: InlineCycleOptions): Promise<void> {
-  const { cycle, bell, elapsed, onBusy, shouldLeave, isAbandoned } = options;
-  let timeWindowEnd = 0;
-  let busyMs = 0;
+  const { cycle, bell, elapsed, onRound, shouldLeave, isAbandoned } = options;
   for (let pauseMs = 0; ; ) {
     // This comes first, because the caller may still have the shard's lock.
     await pause(bell, pauseMs);
@@ -71,12 +62,7 @@ export async function runInline(options: InlineCycleOptions): Promise<void> {
     pauseMs = cycle.step();
     // The next round usually finds nothing and unlocks the shard, so that the acceptor can use the direct lane.
     if (pauseMs === 0) pauseMs = cycle.step();
-    if (start >= timeWindowEnd) {
-      timeWindowEnd = start + TIME_WINDOW_MS;
-      busyMs = 0;
-    }
-    busyMs += Math.min(elapsed() - start, ROUND_MAX_MS);
-    if (busyMs >= BUSY_MS) onBusy();
+    onRound(start, elapsed());
     if (shouldLeave() && cycle.leave()) return;
   }
 }

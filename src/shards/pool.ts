@@ -1,9 +1,10 @@
 /**
  * The shard threads: one long-lived Piscina task (worker.ts) per shard. A pool that defers its threads runs the shards on
- * the main thread (inline-cycle.ts) until one of them is busy.
+ * the main thread (inline-cycle.ts) until they take much of its time.
  */
 
 import { Piscina } from 'piscina';
+import { TimeShare } from '../base/time-share.js';
 import { ORDER_NONE, ORDER_STOP } from '../engine/layout/control.js';
 import { Doorbell } from '../rings/doorbell.js';
 import { DOORBELL, orderFlag } from '../rings/shard-rings.js';
@@ -16,14 +17,25 @@ import { type ShardTask, serverClock } from './worker.js';
  * loading its modules, and terminating it then makes Node.js abort the process.
  */
 const STOP_MS = 8000;
+/** A round on the main thread counts for at most this. */
+const ROUND_MAX_MS = 1;
+
+interface InlineShards {
+  /** The acceptor's engines of the shards. */
+  readonly engines: readonly Engine[];
+  /** The threads start once the rounds of all shards have taken this long within a second. */
+  readonly busyMs: number;
+  /** Called if they cannot be started. The shards then stay on the main thread. */
+  readonly onNoThreads: (error: Error) => void;
+}
 
 export interface ShardPoolOptions {
   readonly module: WebAssembly.Module;
   readonly shards: number;
   /** All memories by number: the acceptor's is 0, shard k's is k + 1. */
   readonly memories: readonly WebAssembly.Memory[];
-  /** The acceptor's engines of the shards. If they are given, the threads are deferred. */
-  readonly inlineEngines?: readonly Engine[] | undefined;
+  /** If this is given, the threads are deferred. */
+  readonly inline?: InlineShards | undefined;
   /** Called when a shard's task ends unexpectedly. */
   readonly onFailure: (shard: number, error: Error) => void;
 }
@@ -37,6 +49,10 @@ export class ShardPool {
   readonly #options: ShardPoolOptions;
   /** Undefined while the threads are deferred. */
   #piscina: Piscina | undefined;
+  /** Set once the deferred threads are needed. */
+  #starting: Promise<void> | undefined;
+  #isInline: boolean;
+  readonly #inlineShare: TimeShare;
   readonly #running: Promise<void>[] = [];
   readonly #workers = new Set<WorkerInfo>();
   /** Shards that are being stopped on purpose and will be restarted. */
@@ -47,11 +63,25 @@ export class ShardPool {
 
   constructor(options: ShardPoolOptions) {
     this.#options = options;
-    if (options.inlineEngines === undefined) this.#startThreads();
+    this.#isInline = options.inline !== undefined;
+    this.#inlineShare = new TimeShare(options.inline?.busyMs ?? 0, ROUND_MAX_MS);
+    if (!this.#isInline) this.#startThreads();
   }
 
-  #startThreads(): void {
-    if (this.#piscina !== undefined || this.#stopping) return;
+  #noteRound(start: number, end: number): void {
+    if (this.#starting === undefined && !this.#stopping && this.#inlineShare.isExceededBy(start, end))
+      this.#starting = this.#moveToThreads().catch(this.#options.inline?.onNoThreads);
+  }
+
+  /** The main thread goes on with the shards until all threads have loaded their code, so that no request waits. */
+  async #moveToThreads(): Promise<void> {
+    const piscina = this.#startThreads();
+    await Promise.all(this.#running.map(() => piscina.run(null)));
+    this.#isInline = false;
+    for (let shard = 0; shard < this.#running.length; shard++) this.#bell(shard).ring();
+  }
+
+  #startThreads(): Piscina {
     const { shards } = this.#options;
     const piscina = new Piscina({
       filename: new URL('./worker.js', import.meta.url).href,
@@ -73,7 +103,7 @@ export class ShardPool {
     });
     piscina.on('workerDestroy', (worker: object) => this.#workers.delete(infoOf(worker)));
     this.#piscina = piscina;
-    for (let shard = 0; shard < this.#running.length; shard++) this.#bell(shard).ring();
+    return piscina;
   }
 
   /** `hasMoved`: the shard's memory has been replaced since its last task. */
@@ -96,16 +126,16 @@ export class ShardPool {
   }
 
   async #run(task: ShardTask): Promise<void> {
-    const engine = this.#options.inlineEngines?.[task.shard];
-    if (engine !== undefined && this.#piscina === undefined) {
+    const engine = this.#options.inline?.engines[task.shard];
+    if (engine !== undefined && this.#isInline) {
       const clock = serverClock(engine.memory);
       const order = orderFlag(this.#words(task.shard));
       await runInline({
         cycle: cycleOn(engine, task.memories, clock),
         bell: this.#bell(task.shard),
         elapsed: clock.elapsed,
-        onBusy: () => this.#startThreads(),
-        shouldLeave: () => this.#piscina !== undefined || order.get() === ORDER_STOP,
+        onRound: (start, end) => this.#noteRound(start, end),
+        shouldLeave: () => !this.#isInline || order.get() === ORDER_STOP,
         isAbandoned: () => this.#hasStopped,
       });
       if (order.get() === ORDER_STOP) return;
@@ -153,7 +183,7 @@ export class ShardPool {
     const late = new Promise((resolve) => {
       timer = setTimeout(resolve, STOP_MS);
     });
-    await Promise.race([Promise.all(this.#running), late]);
+    await Promise.race([Promise.all([...this.#running, this.#starting]), late]);
     clearTimeout(timer);
     this.#hasStopped = true;
     await this.#piscina?.destroy();

@@ -17,7 +17,10 @@ export interface ShardTask {
   readonly hasMoved: boolean;
 }
 
-export default function runShard({ shard, module, memories, hasMoved }: ShardTask): void {
+/** Without a task it returns at once, which shows that the thread has started. */
+export default function runShard(task: ShardTask | null): void {
+  if (task === null) return;
+  const { shard, module, memories, hasMoved } = task;
   if (hasMoved) collectGarbage();
   const memory = memories[shard + 1] as WebAssembly.Memory;
   const account = new BudgetAccount(memories[0] as WebAssembly.Memory, shard);

@@ -73,7 +73,8 @@ it.for([
   // This makes threads start from data: URLs.
   { appendonly: 'no', flags: '--import=node:os' },
 ])('a trap of the engine (appendonly $appendonly $flags)', async ({ appendonly, flags }) => {
-  const stack = await stackOf({ command: ['DEBUG', 'SHARD', '0', 'TRAP'], options: { appendonly }, flags });
+  const options = { appendonly, 'debug-shard-threads': 'yes' };
+  const stack = await stackOf({ command: ['DEBUG', 'SHARD', '0', 'TRAP'], options, flags });
   expect(stack).toMatch(/^RuntimeError: unreachable\n +at src\/engine\/[\w/-]+ \(wasm:/);
   expect(stack).toMatch(/at DutyCycle\.\w+ \(ringshard\/thread-shards\.js:\d+:\d+\)/);
 });

@@ -35,22 +35,30 @@ async function probed(options: Options) {
   return { server, footprint };
 }
 
-it('loads little code, and starts one small thread for each shard', async () => {
+it('loads little code, and starts no thread', async () => {
   const { footprint } = await probed({ shards: 2 });
   const { codeBytes, threadBytes, builtins } = await footprint();
   expect(codeBytes).toBeLessThan(2016 * KIB);
-  expect(threadBytes).toHaveLength(2);
-  expect(Math.max(...threadBytes)).toBeLessThan(64 * KIB);
+  expect(threadBytes).toEqual([]);
   expect(builtins).toContain('net');
   for (const name of ['tls', 'zlib', 'dns/promises', 'http']) expect(builtins).not.toContain(name);
 });
+
+it.each([{ dispatch: 'ring' }, { 'debug-shard-threads': 'yes' }])(
+  'with %j, starts a small thread for each shard',
+  async (options) => {
+    const { threadBytes } = await (await probed({ shards: 2, ...options })).footprint();
+    expect(threadBytes).toHaveLength(2);
+    expect(Math.max(...threadBytes)).toBeLessThan(64 * KIB);
+  },
+);
 
 it('with a log, starts the snapshot thread for the first snapshot', async () => {
   const { server, footprint } = await probed({ appendonly: 'yes' });
   const client = await RawClient.open(server.port);
   onTestFinished(() => client.close());
   expect(await client.call('SET', 'a', '1')).toBe('OK');
-  expect((await footprint()).threadBytes).toHaveLength(2);
+  expect((await footprint()).threadBytes).toHaveLength(1);
   expect(await client.call('SAVE')).toBe('OK');
-  expect((await footprint()).threadBytes).toHaveLength(3);
+  expect((await footprint()).threadBytes).toHaveLength(2);
 });

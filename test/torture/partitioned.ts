@@ -10,7 +10,7 @@ import { DOOR_FAULTS, openDoor } from './doors.js';
 import { keepMoving } from './moves.js';
 import { healGroup, type Network, shape } from './network.js';
 import { SickDisks } from './sick-disks.js';
-import { compressOnOne, describeDisk, type Subject } from './subject.js';
+import { describeDisk, type Subject, varyNodes } from './subject.js';
 
 /** The faults that need no second node in the group. */
 const OF_ONE_NODE = /^(leader killed|leader stopped|killed|all killed|all told)/;
@@ -32,7 +32,7 @@ export async function severalGroups(
     async prepare(group, position) {
       doors.set(group, await Promise.all(group.nodes.map(openDoor)));
       sick.add(group);
-      compressOnOne(group);
+      varyNodes(group);
       if (position !== 0) return;
       disk = new DiskFault(group);
       say(describeDisk(disk));

@@ -34,9 +34,10 @@ export function describeDisk(disk: DiskFault): string {
   return disk.isPossible ? `the disk of node ${disk.node.id} can be made full` : `no full disk: ${disk.problem}`;
 }
 
-/** One node compresses every string, and must still have the same data as the others. */
-export function compressOnOne({ nodes }: Cluster): void {
+/** One node compresses every string, and one has threads for its shards. All must still have the same data. */
+export function varyNodes({ nodes }: Cluster): void {
   nodes.at(-1)?.override({ 'debug-compress-all': 'yes' });
+  nodes[0]?.override({ 'debug-shard-threads': 'yes' });
 }
 
 export async function oneGroup(
@@ -46,7 +47,7 @@ export async function oneGroup(
   say: (line: string) => void,
 ): Promise<Subject> {
   const cluster = await Cluster.make(nodes, nodes === 1 ? { ...options, ...STANDALONE } : options);
-  compressOnOne(cluster);
+  varyNodes(cluster);
   const disk = new DiskFault(cluster);
   say(describeDisk(disk));
   const clocks = new ClockFault(cluster);

@@ -3,7 +3,7 @@
 import { DATABASES_MAX, SHARDS_MAX } from '../../engine/layout/placement.js';
 import { automaticShards } from '../machine/shard-memory.js';
 import { clamped, INT_MAX, integer } from '../types/number.js';
-import { oneOf, text } from '../types/text.js';
+import { boolean, oneOf, text } from '../types/text.js';
 import { effective } from './option.js';
 
 export const SHARDING = {
@@ -22,6 +22,11 @@ export const SHARDING = {
     default: 'auto',
     summary:
       'where cheap commands run; direct: on the main thread if the shard is idle; ring: always on the shard; auto: adaptive',
+  }),
+  'debug-shard-threads': effective(boolean(), {
+    default: false,
+    summary: "for tests of the server: start the shards' threads at once, instead of when they have enough work",
+    hidden: true,
   }),
   'hash-seed': effective(text(/^([0-9a-f]{32})?$/i, '32 hexadecimal digits', '<hex>'), {
     default: '',

@@ -22,6 +22,9 @@ import type { Server } from '../../lifecycle/server.js';
 import { despiteFakeTicks } from './fake-ticks.js';
 import { ownListeners } from './own-listeners.js';
 
+/** The main thread is the host program's. Starting a thread costs about as much as `busyMs`. */
+const DEFERRAL = { busyMs: 50, withLog: false };
+
 export interface StartOptions extends Required<Pick<NodeOptions, 'hasNoPort' | 'onEnd'>> {
   readonly onLog: ((line: string) => void) | undefined;
 }
@@ -59,7 +62,7 @@ export async function startNode(given: ConfigOptions, { hasNoPort, onLog, onEnd 
     // Do not load a dump file that merely happens to be in the host program's working directory.
     const isFresh = given.dir === undefined && given.dbfilename === undefined && given.save === undefined;
     const node = await despiteFakeTicks(
-      Node.start({ config: new LiveConfig(config), log, isFresh, hasNoPort, defersThreads: true, onEnd }),
+      Node.start({ config: new LiveConfig(config), log, isFresh, hasNoPort, deferral: DEFERRAL, onEnd }),
     );
     const { server } = node;
     const { current } = server.parts.config;

@@ -54,6 +54,7 @@ export class Guest {
       config: new LiveConfig(optionsOf(host.parts.config.current, group, place)),
       log: options.log.child({ guestOf: group }),
       ...(options.checked === true && { checked: true }),
+      deferral: options.deferral,
       onEnd: (...how) => options.onEnd?.(...how),
       guestOf: { group, host },
     });

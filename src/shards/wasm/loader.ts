@@ -84,6 +84,10 @@ export class Loader {
     return this.#memories[number] as Uint8Array;
   }
 
+  get isBusy(): boolean {
+    return this.#loads.length !== 0;
+  }
+
   /** Drops the loads if the shard was emptied while the acceptor had locked it. */
   forgetLost(): void {
     if (this.#loads.length !== 0 && this.#engine.exports.firstLoad() === 0) this.#loads.length = 0;

@@ -23,6 +23,13 @@ it("takes redis-server's flags in the image", () => {
   expect(Object.keys(image)).toEqual(['RINGSHARD_BIND', 'RINGSHARD_HTTP_BIND']);
 });
 
+it('gives malloc the same options in the image, the unit file and the manual', () => {
+  const optionsIn = (text: string) => all(text, /(MALLOC_\w+=\d+)/g);
+  expect(optionsIn(dockerfile)).toHaveLength(3);
+  for (const path of ['examples/systemd/ringshard.service', 'docs/operate/memory.md'])
+    expect(optionsIn(read(path))).toEqual(optionsIn(dockerfile));
+});
+
 it("gives the image's build all its inputs", () => {
   const sent = all(read('.dockerignore'), /^!(.+)$/gm);
   const inputs = all(all(read('scripts/build/steps.mjs'), /const INPUTS = \[([^\]]+)/g).join(), /'(.+?)'/g);

@@ -153,3 +153,46 @@ describe.each([0, 2 ** 31 - CAPACITY, 2 ** 32 - CAPACITY])('positions from %i on
     expect(memory.words[0]).toBe(from | 0);
   });
 });
+
+describe('a ring that wraps early', () => {
+  const KIB = 1024;
+  const make = () => {
+    const memory = { ...ringMemory(4096 * KIB, 2 ** 32 - 8192 * KIB), wrapsEarly: true };
+    const [producer, consumer] = [new RingProducer(memory), new RingConsumer(memory)];
+    const take = () => {
+      producer.publish();
+      const values = readAll(memory, consumer);
+      consumer.release();
+      return values;
+    };
+    return { memory, producer, take };
+  };
+
+  it('touches only its beginning while the consumer keeps up', () => {
+    const { memory, producer, take } = make();
+    for (let i = 0; i < 2000; i++) {
+      write(memory, producer, 8 * KIB, i);
+      expect(take()).toEqual([i]);
+    }
+    expect(4 * memory.words.findLastIndex((word) => word !== 0)).toBeLessThan(300 * KIB);
+  });
+
+  it('has all its space for a burst', () => {
+    const { memory, producer, take } = make();
+    while (write(memory, producer, 8 * KIB));
+    expect(take()).toHaveLength(512);
+  });
+
+  it('keeps the order, and takes any record once it is drained', () => {
+    const { memory, producer, take } = make();
+    const random = new Random(1);
+    const values: number[] = [];
+    for (let i = 0; i < 5000; i++) {
+      const size = 8 + 8 * random.below(random.chance(0.02) ? 128 * KIB : 2 * KIB);
+      if (random.chance(0.8) && write(memory, producer, size, i)) continue;
+      values.push(...take());
+      expect(write(memory, producer, size, i)).toBe(true);
+    }
+    expect([...values, ...take()]).toEqual([...Array(5000).keys()]);
+  });
+});

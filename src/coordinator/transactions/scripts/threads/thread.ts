@@ -1,6 +1,7 @@
 /** The acceptor's handle on a script thread (worker.ts). The thread keeps the process alive only while it is needed. */
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { Logger } from '../../../../base/logger/index.js';
+import { allowYoungGrowth } from '../../../../base/system/young-generation.js';
 import {
   Control,
   type Done,
@@ -62,6 +63,8 @@ export class ScriptThread {
     });
     // Only now is it certain that the thread no longer touches a shard.
     this.#worker.on('exit', () => this.#ended());
+    // A long script may allocate much, and its thread cannot watch its own collections meanwhile.
+    this.#worker.once('exit', allowYoungGrowth());
   }
 
   get isRunning(): boolean {
