@@ -261,6 +261,8 @@ function storageSection({ storage: run, overlap }: Stored): string {
     ['p99', ...cells('lookups/p99')],
     ['misses', ...cells('lookups/misses')],
     ['resident memory above `maxmemory`', ...cells('lookups/above', againstCell)],
+    ['[anonymous memory](#memory) above `maxmemory`', ...cells('lookups/anonymous', againstCell)],
+    ["an idle node's share of one core", ...cells('lookups/idle', againstCell)],
     ...STORAGE_RUNS.map(({ row }) => [`${row.title}: throughput`, ...cells(`${row.workload.name}/per-second`)]),
   ];
   return introduced(
@@ -378,7 +380,11 @@ function memorySection({ memory }: Stored): string {
 
 Resident memory of the whole process, measured once: ringshard's, which includes Node.js, against the better peer's. Keys
 have 16 B and values 64 B.`,
-    memoryTable(memory),
+    memoryTable(memory, 'resident'),
+    introduced(
+      'Anonymous memory leaves out the pages of files, such as the executable, which processes share and the kernel can drop.',
+      memoryTable(memory, 'anonymous'),
+    ),
   );
 }
 

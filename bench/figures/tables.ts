@@ -55,10 +55,11 @@ export function realTable(plain: Samples, log: Samples, text?: Samples): string 
   );
 }
 
-export function memoryTable(run: Samples): string {
+export function memoryTable(run: Samples, kind: 'resident' | 'anonymous'): string {
+  const suffix = kind === 'resident' ? '' : `/${kind}`;
   const rows = MEMORY_STEPS.map((step) => [
     step === 0 ? 'empty' : (metricOf(run, memoryIdOf('plain', step))?.label.replace('plain, ', '') ?? ''),
-    ...ONE_NODE_MODES.map((mode) => againstCell(figureOf(run, memoryIdOf(mode, step)))),
+    ...ONE_NODE_MODES.map((mode) => againstCell(figureOf(run, memoryIdOf(mode, step) + suffix))),
   ]);
-  return tableOf(['resident memory', 'without a log', 'with a log'], rows);
+  return tableOf([`${kind} memory`, 'without a log', 'with a log'], rows);
 }

@@ -23,7 +23,7 @@ import { batchesOf, drive } from '../support/drive.js';
 import { floorCommand } from '../support/floor.js';
 import { countText } from '../support/format.js';
 import { matchesFilter } from '../support/options.js';
-import { residentBytes } from '../support/process-stats.js';
+import { anonymousBytes, residentBytes } from '../support/process-stats.js';
 import { keyOf } from '../support/requests.js';
 import { withClient } from '../support/resp-client.js';
 import { rotated } from '../support/rounds.js';
@@ -166,7 +166,11 @@ async function measureMemory({ options, metrics }: Run, commands: readonly Serve
         await sleep(options.smoke ? 0 : SETTLE_MS);
         const label = `${mode}, ${countText(keys, 'key')}`;
         const metric = { id: memoryIdOf(mode, step), group: 'Resident memory', label, unit: 'bytes' } as const;
-        for (const { name, pid } of servers) metrics.add(metric, name, 0, residentBytes(pid));
+        const anonymous = { ...metric, id: `${metric.id}/anonymous`, group: 'Anonymous memory' };
+        for (const { name, pid } of servers) {
+          metrics.add(metric, name, 0, residentBytes(pid));
+          metrics.add(anonymous, name, 0, anonymousBytes(pid));
+        }
         printProgress('.');
       }
     });

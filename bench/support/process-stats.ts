@@ -86,7 +86,20 @@ export function residentBytes(pid: number): number | undefined {
     if (!IS_LINUX) {
       return Number(execFileSync('ps', ['-o', 'rss=', '-p', String(pid)], { encoding: 'utf8' })) * 1024;
     }
-    const match = /^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'latin1'));
+    return bytesInStatus(pid, 'VmRSS');
+  } catch {
+    return undefined;
+  }
+}
+
+/** The resident memory without pages of files, which processes share and the kernel can drop; Linux only. */
+export function anonymousBytes(pid: number): number | undefined {
+  return bytesInStatus(pid, 'RssAnon');
+}
+
+function bytesInStatus(pid: number, field: string): number | undefined {
+  try {
+    const match = new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(readFileSync(`/proc/${pid}/status`, 'latin1'));
     return match === null ? undefined : Number(match[1]) * 1024;
   } catch {
     return undefined;

@@ -147,7 +147,7 @@ describe('bench:cache', () => {
       const peers = Object.keys(json.machine.peers).map((program) => program.replace('-server', ''));
       expect(Object.keys(sampled(json, 'cpu'))).toEqual(['ringshard', ...peers]);
       for (const server of [...peers, 'ringshard']) {
-        for (const id of ['misses', 'missed-bytes', 'p99', 'p999', 'resident', 'limit']) {
+        for (const id of ['misses', 'missed-bytes', 'p99', 'p999', 'resident', 'anonymous', 'limit']) {
           expect(sampled(json, id)[server], `${id} of ${server}`).toBeGreaterThan(0);
         }
         expect(sampled(json, 'misses')[server]).toBeLessThan(100);

@@ -34,7 +34,7 @@ it('fields of protocol buffers are written and read', () => {
 
 it.runIf(IS_THOROUGH)('bench:cluster --storage measures a full cache in memory', { timeout: LIMIT_MS }, async () => {
   const { json } = await runBench('cluster', ['--smoke', '--storage', '--cases', 'memory-3']);
-  for (const id of ['lookups/p99', 'SET-p1/per-second'])
+  for (const id of ['lookups/p99', 'lookups/anonymous', 'lookups/idle', 'SET-p1/per-second'])
     expect(sampled(json, `memory-3/${id}`).ringshard).toBeGreaterThan(0);
 });
 

@@ -12,7 +12,14 @@ it.runIf(IS_THOROUGH)('bench:requests measures every row of one node', { timeout
     `${name}/per-second`,
     `${name}/cpu`,
   ]);
-  for (const id of [...ids, 'memory/plain/0x', 'memory/log/4x', 'scripts/everysec-BullMQ/per-second', 'start/eval'])
+  for (const id of [
+    ...ids,
+    'memory/plain/0x',
+    'memory/log/4x',
+    'memory/log/4x/anonymous',
+    'scripts/everysec-BullMQ/per-second',
+    'start/eval',
+  ])
     expect(sampled(json, id).ringshard, id).toBeGreaterThan(0);
   for (const name of ['GET-c1', 'GET-16k', 'SET-256k'])
     expect(sampled(json, `plain/${name}/per-second`).floor, name).toBeGreaterThan(0);

@@ -6,7 +6,7 @@ import { countText, formatNumber } from '../../support/format.js';
 import { type LoadResult, lengthArgs, lowerHelperThreads } from '../../support/load.js';
 import { type MetricInfo, Metrics } from '../../support/metrics.js';
 import { findPeers, REDIS_AND_VALKEY } from '../../support/peers.js';
-import { familyCpuSeconds, residentBytes } from '../../support/process-stats.js';
+import { anonymousBytes, familyCpuSeconds, residentBytes } from '../../support/process-stats.js';
 import type { Report } from '../../support/report.js';
 import { rotated } from '../../support/rounds.js';
 import { printProgress } from '../../support/run.js';
@@ -32,6 +32,7 @@ const ROWS = {
   p999: { label: 'p99.9', unit: 'us' },
   'usual-p99': { label: 'p99 of the median second', unit: 'us' },
   resident: { label: 'resident memory', unit: 'bytes' },
+  anonymous: { label: 'of which anonymous', unit: 'bytes' },
   limit: { label: 'memory limit', unit: 'bytes', better: 'more' },
   'p99/generator': { label: "p99 of the generator's lateness", unit: 'us' },
 } as const satisfies Record<string, Omit<MetricInfo, 'id' | 'group'>>;
@@ -49,6 +50,7 @@ interface Slice {
   readonly cpuSeconds: number;
   readonly evictions: number;
   readonly resident: number | undefined;
+  readonly anonymous: number | undefined;
 }
 
 interface Cache extends Calibrated {
@@ -60,9 +62,9 @@ async function measureSlice(server: RunningServer, options: Options, turn: numbe
   const [evictionsBefore, cpuBefore] = [await evictionsOf(server), cpu()];
   const load = ['--rate', `${options.rate}`, '--pacing', options.pacing, ...lengthArgs({ ...options, warmup: WARMUP })];
   const result = await lookUp(server, options, turn, load);
-  const resident = residentBytes(server.pid);
+  const memory = { resident: residentBytes(server.pid), anonymous: anonymousBytes(server.pid) };
   await settleLog(server, options);
-  return { result, resident, cpuSeconds: cpu() - cpuBefore, evictions: (await evictionsOf(server)) - evictionsBefore };
+  return { result, ...memory, cpuSeconds: cpu() - cpuBefore, evictions: (await evictionsOf(server)) - evictionsBefore };
 }
 
 /** The slices are pooled: their median would hide a rewrite of the log, which hits only some. */
@@ -84,6 +86,7 @@ function figuresOf({ limit, slices }: Cache, { rate }: Options): Figures {
     p999: microsAt(latency, 99.9),
     'usual-p99': spreadOf(slices.flatMap(({ result }) => result.series.map(({ p99 }) => p99)))?.median,
     resident: spreadOf(slices.map(({ resident }) => resident))?.median,
+    anonymous: spreadOf(slices.map(({ anonymous }) => anonymous))?.median,
     limit: limit * MIB,
     'p99/generator': microsAt(lateness, 99),
   };

@@ -1,6 +1,6 @@
 /** `npm run bench -- cluster --storage`: each kind of storage against Redis as it is run for that purpose. */
 import type { RedisPeer } from '../../../test/support/installed.js';
-import { soon, waitFor } from '../../../test/support/wait.js';
+import { sleep, soon, waitFor } from '../../../test/support/wait.js';
 import { DEPLOYS, OVERLAP, STORAGE_KINDS, STORAGE_RUNS, type StorageKind, TAKEOVERS } from '../../figures/rows.js';
 import { COLUMNS, OURS } from '../../support/contestants.js';
 import { countText } from '../../support/format.js';
@@ -8,7 +8,7 @@ import { type LoadRun, lengthArgs, lengthText, lowerHelperThreads, runLoad } fro
 import { Metrics } from '../../support/metrics.js';
 import { matchesFilter } from '../../support/options.js';
 import { findPeers } from '../../support/peers.js';
-import { residentBytes } from '../../support/process-stats.js';
+import { anonymousBytes, residentBytes } from '../../support/process-stats.js';
 import { publish } from '../../support/report.js';
 import { RespClient } from '../../support/resp-client.js';
 import { rotated } from '../../support/rounds.js';
@@ -17,6 +17,7 @@ import { MAIN, type RunningServer } from '../../support/servers.js';
 import { runWorkloads } from '../../support/throughput.js';
 import { COMMAND_LINE, type Options } from '../options.js';
 import { LIMIT_MS } from '../partitioned/fleet.js';
+import { idlePercent } from '../partitioned/requests.js';
 import { buildsOf } from '../run.js';
 import { startNodes, startOurs, startRedis } from './contestants.js';
 import { measureDeploy } from './deploy.js';
@@ -36,6 +37,8 @@ const WARMING = 2;
 const SETTLE_SECONDS = 30;
 /** The same for SETs, in rounds. */
 const SETTLE_ROUNDS = 3;
+/** V8 collects the garbage of a load for some seconds. */
+const QUIET_MS = 15_000;
 /** Enough keys to have some on each node. */
 const PROBES = 30;
 
@@ -78,7 +81,10 @@ async function measureKind(
         await runWorkloads({ options, metrics }, servers, workloads, data);
       }
     }
-    if (matchesFilter(options.cases, `${kind.id}/lookups`)) await measureLookups(kind, servers, options, metrics);
+    if (matchesFilter(options.cases, `${kind.id}/lookups`)) {
+      await measureLookups(kind, servers, options, metrics);
+      await measureIdle(kind, servers, options, metrics);
+    }
     printProgress('\n');
   } finally {
     await Promise.all(servers.map((server) => server.stop()));
@@ -120,17 +126,36 @@ async function measureLookups(
     for (const server of rotated(servers, round)) {
       const { result, serverCpuUs } = await lookUp(server, round + 1, paced(options.seconds));
       const { hits, succeeded, latency } = result.totals;
-      const resident = Math.max(...(server.pids ?? []).map((pid) => residentBytes(pid) ?? 0));
+      const above = (bytesOf: typeof residentBytes): number | undefined => {
+        const sizes = (server.pids ?? []).flatMap((pid) => bytesOf(pid) ?? []);
+        return sizes.length === 0 ? undefined : Math.max(...sizes) - options.limit * MIB;
+      };
       const figures = [
         [{ id: 'cpu', label: 'CPU time per lookup', unit: 'us' }, serverCpuUs],
         [{ id: 'p99', label: 'p99', unit: 'us' }, latency.p99],
         [{ id: 'misses', label: 'misses', unit: 'percent', better: 'less' }, 100 - (100 * hits) / succeeded],
-        [{ id: 'above', label: 'resident memory above maxmemory', unit: 'bytes' }, resident - options.limit * MIB],
+        [{ id: 'above', label: 'resident memory above maxmemory', unit: 'bytes' }, above(residentBytes)],
+        [{ id: 'anonymous', label: 'anonymous memory above maxmemory', unit: 'bytes' }, above(anonymousBytes)],
       ] as const;
       for (const [info, value] of figures)
         metrics.add({ ...info, id: `${kind.id}/lookups/${info.id}`, group: kind.title }, server.name, round, value);
     }
     printProgress('.');
+  }
+}
+
+/** The caches are still full, and their keys go on expiring. */
+async function measureIdle(
+  { id, title: group }: StorageKind,
+  servers: readonly RunningServer[],
+  { rounds, seconds, smoke }: Options,
+  metrics: Metrics,
+): Promise<void> {
+  const info = { id: `${id}/lookups/idle`, group, label: 'an idle node', unit: 'percent', better: 'less' } as const;
+  await sleep(smoke ? 0 : QUIET_MS);
+  for (let round = 0; round < rounds; round++) {
+    const percents = await Promise.all(servers.map(({ pids = [] }) => idlePercent(pids, seconds)));
+    for (const [i, { name }] of servers.entries()) metrics.add(info, name, round, percents[i]);
   }
 }
 
