@@ -17,13 +17,13 @@ export class TimeShare {
     this.#pieceMaxMs = pieceMaxMs;
   }
 
-  /** Counts a piece of the work. If that exceeds the limit, counting begins anew. */
-  isExceededBy(start: number, end: number): boolean {
-    if (start >= this.#timeWindowEnd || this.#ms > this.#limitMs) {
+  /** Counts a piece of the work. If that reaches the limit, counting begins anew. */
+  isUsedUpBy(start: number, end: number): boolean {
+    if (start >= this.#timeWindowEnd || this.#ms >= this.#limitMs) {
       this.#timeWindowEnd = start + TIME_WINDOW_MS;
       this.#ms = 0;
     }
     this.#ms += Math.min(end - start, this.#pieceMaxMs);
-    return this.#ms > this.#limitMs;
+    return this.#ms >= this.#limitMs;
   }
 }

@@ -3,23 +3,23 @@
 import { performance } from 'node:perf_hooks';
 import { adviseIoThreads } from '../acceptor/sockets/threads/advice.js';
 import { canTransferSockets } from '../acceptor/sockets/threads/io-threads.js';
+import { memoLast } from '../base/memo.js';
 import { automaticIoThreads, thisMachine } from '../config/index.js';
 import { dismissSubscribers } from '../coordinator/handlers/pubsub.js';
 import { watchTolerance } from '../coordinator/topology/tolerance.js';
 import type { HttpService } from '../http/index.js';
 import { watchBacklog } from './backlog.js';
+import { Beat } from './beat.js';
 import type { ServerClock } from './clock.js';
 import type { TooSmall } from './durability/too-small.js';
 import type { Listeners } from './listeners.js';
 import { watchFullShards, watchRefusals } from './memory-watch.js';
-import { Rest } from './resting.js';
+import { conditionOf, Rest } from './resting.js';
 import type { Snapshots } from './snapshot/snapshots.js';
 import type { SpareMemory } from './spare-memory.js';
 import type { ServerParts } from './wiring/index.js';
 
 const REVIEW_MS = 100;
-/** A timer may fire this much before its time, and must not be set for the same time again. */
-const EARLY_MS = 5;
 /** A smaller change of the server's clock is not worth waking the shards. */
 const JUMP_MS = 20;
 
@@ -29,7 +29,7 @@ export interface MaintenanceParts {
   readonly listeners: Listeners;
   readonly snapshots: Snapshots;
   readonly spareMemory: SpareMemory;
-  readonly guests: { review(): void } | undefined;
+  readonly guests: { readonly servers: readonly ServerParts[]; review(): void } | undefined;
   /** Set for a guest. */
   readonly host: Maintenance | undefined;
   readonly tooSmall: () => TooSmall | undefined;
@@ -39,13 +39,12 @@ export interface MaintenanceParts {
 export class Maintenance {
   readonly #parts: MaintenanceParts;
   readonly #rest: Rest;
-  #timer: NodeJS.Timeout;
+  readonly #timer: Beat;
   readonly #memoryChecks: readonly (() => void)[];
   readonly #adviseIoThreads: () => void;
   readonly #checkTolerance: () => void;
   #isReviewingClients = false;
-  /** By the machine's clock, so that advancing the server's is no stall. */
-  #dueAt = 0;
+  readonly #conditionOf = memoLast(conditionOf);
   /** The server's clock minus the machine's, as of the last jump. */
   #clockOffset = 0;
 
@@ -55,28 +54,15 @@ export class Maintenance {
     this.#memoryChecks = [watchBacklog, watchRefusals, watchFullShards].map((watch) => watch(parts.server));
     this.#checkTolerance = parts.host === undefined ? watchTolerance(parts.server) : () => {};
     this.#adviseIoThreads = parts.host === undefined && canTransferSockets() ? watchLoad(parts.server) : () => {};
-    this.#timer = this.#schedule();
+    this.#timer = new Beat(REVIEW_MS, (dueAt) => this.review(dueAt));
   }
-
-  /** At a multiple of the period, so that one wake-up serves a host and its guests. */
-  #schedule(): NodeJS.Timeout {
-    const now = performance.now();
-    this.#dueAt = (Math.floor((now + EARLY_MS) / REVIEW_MS) + 1) * REVIEW_MS;
-    return setTimeout(this.#onTimer, Math.ceil(this.#dueAt - now));
-  }
-
-  readonly #onTimer = (): void => {
-    const dueAt = this.#dueAt;
-    this.#timer = this.#timer.hasRef() ? this.#schedule() : this.#schedule().unref();
-    this.review(dueAt);
-  };
 
   unref(): void {
     this.#timer.unref();
   }
 
   stop(): void {
-    clearTimeout(this.#timer);
+    this.#timer.stop();
   }
 
   /** `dueAt`: when the timer was to call this. Any other call skips nothing. */
@@ -99,7 +85,10 @@ export class Maintenance {
   /** The consensus thread sends a status only if that differs from the last, as it does after any entry. */
   #isClusterDue(): boolean {
     const { cluster, groups, config, gate } = this.#parts.server;
-    const signs = [cluster.status, groups.map, groups.state, config.version, gate.isLoading];
+    // A host and its guests share out the node's memory, which any entry may change.
+    const sharesMemory = this.#parts.host !== undefined || (this.#parts.guests?.servers.length ?? 0) !== 0;
+    const status = sharesMemory ? cluster.status : this.#conditionOf(cluster.status);
+    const signs = [status, groups.map, groups.state, config.version, gate.isLoading];
     return this.#rest.isDue(signs, performance.now()) || gate.isLoading;
   }
 

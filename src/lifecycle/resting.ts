@@ -1,9 +1,24 @@
 /** Decides when a server may skip the periodic reviews that only follow changes of its log and cluster. */
+import type { ConsensusStatus } from '../rings/messages/consensus.js';
 
 /** Reviews keep their pace for this long after a change. That covers the waits that one starts, such as a handover's. */
 const AWAKE_MS = 3000;
 /** The pause between reviews at rest. Gossip and balancing are due no more often. */
 const REST_MS = 500;
+
+/** A text that changes with the group's members, roles and health, but not as its log advances. */
+export function conditionOf(status: ConsensusStatus | undefined): string {
+  if (status === undefined) return '';
+  const { role, term, leader, level, quorum, logError, trouble, isDown, isRemoved, outlook } = status;
+  const peers = status.peers.map((peer) => [
+    peer.id,
+    peer.peerAddress,
+    peer.clientAddress,
+    peer.isVoter,
+    peer.isConnected,
+  ]);
+  return JSON.stringify([role, term, leader, level, quorum, logError, trouble, isDown, isRemoved, outlook, peers]);
+}
 
 export class Rest {
   readonly #host: Rest | undefined;

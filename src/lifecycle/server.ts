@@ -23,7 +23,7 @@ import { type Durability, guestOrigin, type LogOrigin } from './durability/durab
 import { LogSwitch } from './durability/log-switch.js';
 import { StoredData } from './durability/stored-data.js';
 import { Listeners } from './listeners.js';
-import { Maintenance } from './maintenance.js';
+import { Maintenance, type MaintenanceParts } from './maintenance.js';
 import { hashKey, makeMemories } from './memories.js';
 import { withHeldClients } from './place/held-clients.js';
 import { leaveRoster } from './place/leaving.js';
@@ -64,7 +64,7 @@ export interface ServerOptions {
   /** Set if the server must find its place in a cluster before it opens its log (node.ts). */
   readonly placement?: Placement | undefined;
   /** The node's other servers (guests/host.ts). They stop before this one, which has their ports. */
-  readonly guests?: { review(): void; reloadTls(): void; stop(): Promise<void> } | undefined;
+  readonly guests?: (MaintenanceParts['guests'] & { reloadTls(): void; stop(): Promise<void> }) | undefined;
   /** Set if this server is such a guest. */
   readonly guestOf?: { readonly group: string; readonly host: Server };
 }

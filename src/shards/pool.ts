@@ -17,8 +17,8 @@ import { type ShardTask, serverClock } from './worker.js';
  * loading its modules, and terminating it then makes Node.js abort the process.
  */
 const STOP_MS = 8000;
-/** A round on the main thread counts for at most this. */
-const ROUND_MAX_MS = 1;
+/** Fewer rounds on the main thread than this start no threads, however long they take. */
+const BUSY_ROUNDS = 100;
 
 interface InlineShards {
   /** The acceptor's engines of the shards. */
@@ -64,12 +64,13 @@ export class ShardPool {
   constructor(options: ShardPoolOptions) {
     this.#options = options;
     this.#isInline = options.inline !== undefined;
-    this.#inlineShare = new TimeShare(options.inline?.busyMs ?? 0, ROUND_MAX_MS);
+    const { busyMs = 0 } = options.inline ?? {};
+    this.#inlineShare = new TimeShare(busyMs, busyMs / BUSY_ROUNDS);
     if (!this.#isInline) this.#startThreads();
   }
 
   #noteRound(start: number, end: number): void {
-    if (this.#starting === undefined && !this.#stopping && this.#inlineShare.isExceededBy(start, end))
+    if (this.#starting === undefined && !this.#stopping && this.#inlineShare.isUsedUpBy(start, end))
       this.#starting = this.#moveToThreads().catch(this.#options.inline?.onNoThreads);
   }
 

@@ -22,7 +22,7 @@ it.each([false, true])('jobs, long values and saves go on, with appendonly %s', 
     appendonly,
   });
   const log = new Logger({ write: () => {} });
-  const server = await Server.start({ config: new LiveConfig(config), log, deferral: { busyMs: 10, withLog: true } });
+  const server = await Server.start({ config: new LiveConfig(config), log, deferral: { busyMs: 0, withLog: true } });
   onTestFinished(async () => {
     await server.stop({ isForced: true });
     leave.mockRestore();

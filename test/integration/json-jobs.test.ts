@@ -41,7 +41,8 @@ it.each([
   const [writer, admin] = [await servers.open(first), await servers.open(first)];
   await sendRounds(writer, 12);
   await writer.replies(3);
-  expect(await admin.call(hasLog ? 'BGREWRITEAOF' : 'SAVE')).not.toMatch(/^-/);
+  // The server takes a snapshot by itself once its entries have taken long enough.
+  expect(await admin.call(hasLog ? 'BGREWRITEAOF' : 'SAVE')).toMatch(/^[^-]|already in progress/);
   await writer.replies(9);
   await first.kill();
   const again = await servers.open(await servers.start({ ...options, shards: 2 }));
@@ -51,7 +52,12 @@ it.each([
 });
 
 it.each([1, 2])("they go on when a shard's thread is replaced (%i shards)", async (shards) => {
-  const server = await servers.start({ shards, 'enable-debug-command': 'yes', 'restart-limit': 100 });
+  const server = await servers.start({
+    shards,
+    'debug-shard-threads': 'yes',
+    'enable-debug-command': 'yes',
+    'restart-limit': 100,
+  });
   const [writer, admin] = [await servers.open(server), await servers.open(server)];
   await sendRounds(writer, 12);
   for (let restarts = 1; restarts <= 4; restarts++) {

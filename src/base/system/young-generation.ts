@@ -49,7 +49,7 @@ export function growYoungIfCostly(costlyMs: number = COSTLY_MS): void {
   new PerformanceObserver((list) => {
     let isCostly = false;
     for (const { startTime, duration } of list.getEntries().filter(isForSpace))
-      isCostly ||= share.isExceededBy(startTime, startTime + duration);
+      isCostly ||= share.isUsedUpBy(startTime, startTime + duration);
     // V8 grows it during a collection, so growth is allowed until the next one.
     endGrowth?.();
     endGrowth = isCostly ? allowYoungGrowth() : undefined;

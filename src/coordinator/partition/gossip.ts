@@ -99,7 +99,17 @@ export class Gossip {
 
   /** Whether a group's leader has reported lately, or has been asked only lately. */
   isUp(group: GroupId): boolean {
-    return this.#environment.elapsed() - this.heardOf(group).at < this.#links.times.downMs;
+    return this.#isRecent(this.heardOf(group));
+  }
+
+  /** Undefined while the group is down. */
+  reportOf(group: GroupId): GroupReport | undefined {
+    const heard = this.heardOf(group);
+    return this.#isRecent(heard) ? heard.report : undefined;
+  }
+
+  #isRecent({ at }: Heard): boolean {
+    return this.#environment.elapsed() - at < this.#links.times.downMs;
   }
 
   reachOf(group: GroupId): Reach {

@@ -1,6 +1,7 @@
 /** A group leader's duties besides moves: keeping the group's log up to date with the map, and reporting its load. */
 
 import type { Environment } from '../../acceptor/environment.js';
+import { memoLast } from '../../base/memo.js';
 import { GUESTS_LEVEL } from '../../config/commands/levels.js';
 import type { ConsensusStatus } from '../../rings/messages/consensus.js';
 import type { BinSizes } from './bin-data.js';
@@ -33,9 +34,14 @@ class LoadMeter {
     this.#at = at;
   }
 
-  get hasMeasured(): boolean {
-    return this.#at !== undefined;
+  /** The loads of a group's bins, or none before the first measurement. Every view of the cluster asks for them. */
+  loadsOf(state: GroupState): readonly BinLoad[] {
+    return this.#at === undefined ? [] : this.#loadsOf(state, this.#rates);
   }
+
+  readonly #loadsOf = memoLast(({ map, id }: GroupState, _rates: readonly number[]) =>
+    binsOf(map, id).map((bin) => this.loadOf(bin)),
+  );
 
   loadOf(bin: number): BinLoad {
     const { keys, bytes } = this.#sizes;
@@ -48,6 +54,7 @@ export class Leader {
   readonly members = new MemberWatch();
   readonly #parts: Environment & ReplicaParts;
   readonly #replica: GroupReplica;
+  readonly #mapAfter = memoLast(mapAfter);
   #isProposing = false;
 
   constructor(parts: Environment & ReplicaParts, replica: GroupReplica) {
@@ -80,7 +87,7 @@ export class Leader {
     if (leader !== known.leader || JSON.stringify(nodes) !== JSON.stringify(known.nodes))
       return { type: 'describe', nodes, leader };
     const map = this.#replica.map as ClusterMap;
-    return mapAfter(state, map) === state.map ? undefined : { type: 'learn', map: newsOf(map, state.map) };
+    return this.#mapAfter(state, map) === state.map ? undefined : { type: 'learn', map: newsOf(map, state.map) };
   }
 
   report(state: GroupState, status: ConsensusStatus, mover: Mover): GroupReport {
@@ -97,7 +104,7 @@ export class Leader {
       knowsGuests: status.level >= GUESTS_LEVEL,
       level: status.level,
       commit: status.commitIndex,
-      bins: this.meter.hasMeasured ? binsOf(state.map, state.id).map((bin) => this.meter.loadOf(bin)) : [],
+      bins: this.meter.loadsOf(state),
       nodes: this.members.reports(status, elapsed()),
       moves: mover.reports.filter(({ from }) => from === state.id),
     };

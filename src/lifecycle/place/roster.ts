@@ -7,6 +7,7 @@ import { monotonic } from '../../base/system/clocks.js';
 import { leaseClock } from '../../base/system/suspends.js';
 import { parseJoin } from '../../config/peers.js';
 import type { Link } from '../../coordinator/partition/links/link.js';
+import type { GroupId } from '../../coordinator/partition/protocol/map.js';
 import type { Incarnation } from '../../coordinator/partition/roster/incarnation.js';
 import { Keeper, type KeeperEvent, LIST_ROUNDS, type Listed } from '../../coordinator/partition/roster/keeper.js';
 import {
@@ -19,6 +20,7 @@ import {
 } from '../../coordinator/partition/roster/roster.js';
 import { type HostPort, hostPortText } from '../../rings/messages/client-address.js';
 import { LEASE_ROUNDS } from '../../rings/messages/trouble.js';
+import { Beat } from '../beat.js';
 import type { ServerParts } from '../wiring/index.js';
 import { type Contact, contact, type Setback, setback, setbackOf } from './contacts.js';
 import { addressesOf, clientPortOf, defaultName, reachableHost } from './identity.js';
@@ -39,7 +41,7 @@ export class RosterService {
   readonly #server: ServerParts;
   readonly #options: RosterServiceOptions;
   readonly #keeper: Keeper;
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Beat;
   readonly #links = new Map<string, Promise<Contact | Setback>>();
   /** By entry of `join`, its addresses when they were last found. */
   readonly #found = new Map<string, Listed[]>();
@@ -82,7 +84,7 @@ export class RosterService {
       notify: (event) => this.#notify(event),
     });
     server.groups.standing.keeper = this.#keeper;
-    this.#timer = setInterval(() => this.#round(), times.roundMs).unref();
+    this.#timer = new Beat(times.roundMs, () => this.#round()).unref();
     server.config.on('join', () => queueMicrotask(() => void this.#lookUp()));
     void this.#lookUp();
   }
@@ -121,14 +123,20 @@ export class RosterService {
 
   #holdings(incarnation: Incarnation): Holdings {
     const { groups } = this.#server;
-    const servers = [this.#server, ...this.#options.guests()];
-    const all = servers.flatMap(({ groups: { standing } }) =>
-      standing.incarnation === incarnation ? standing.holdings() : [],
-    );
+    const logs: GroupId[] = [];
+    const leads: GroupId[] = [];
+    const awaited: string[] = [];
+    for (const server of [this.#server, ...this.#options.guests()]) {
+      if (server.groups.standing.incarnation !== incarnation) continue;
+      const held = server.groups.standing.holdings();
+      logs.push(...held.logs);
+      leads.push(...held.leads);
+      awaited.push(...held.awaited);
+    }
     return {
-      logs: all.flatMap(({ logs }) => logs),
-      leads: all.flatMap(({ leads }) => leads),
-      awaited: all.flatMap(({ awaited }) => awaited),
+      logs,
+      leads,
+      awaited,
       home: groups.standing.incarnation === incarnation ? (groups.state?.id ?? '') : '',
       isDrained: groups.membership.isDrained,
     };
@@ -281,7 +289,7 @@ export class RosterService {
 
   close(): void {
     this.#isClosed = true;
-    clearInterval(this.#timer);
+    this.#timer.stop();
     for (const opened of this.#links.values()) void opened.then((result) => 'link' in result && result.link.close());
   }
 }

@@ -19,6 +19,7 @@ import {
 } from '../../coordinator/partition/protocol/map.js';
 import { checkMap } from '../../coordinator/partition/protocol/parse.js';
 import { isGuest } from '../../rings/messages/guest-address.js';
+import { Beat } from '../beat.js';
 import type { ServerParts } from '../wiring/index.js';
 import { OriginWatch } from './origins.js';
 import { type Place, writePlace } from './place-file.js';
@@ -43,7 +44,7 @@ function lists({ nodes }: Group, name: string, asGuest = false): boolean {
 export class PlaceWatch {
   readonly #server: ServerParts;
   readonly #onFree: () => void;
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Beat;
   readonly #origins: OriginWatch;
   #place: Place | undefined;
   /** The map that the place file reflects. */
@@ -63,17 +64,17 @@ export class PlaceWatch {
     this.#place = place;
     this.#onFree = onFree;
     this.#origins = new OriginWatch(server, () => this.#place);
-    this.#timer = setInterval(() => {
+    this.#timer = new Beat(REVIEW_MS, () => {
       this.#origins.review();
       this.#review ??= this.#run().finally(() => {
         this.#review = undefined;
       });
-    }, REVIEW_MS).unref();
+    }).unref();
   }
 
   /** Resolves when the file is no longer being written. */
   async close(): Promise<void> {
-    clearInterval(this.#timer);
+    this.#timer.stop();
     this.#origins.close();
     await this.#writing;
   }
@@ -181,7 +182,7 @@ export class PlaceWatch {
   async #leave(): Promise<void> {
     const { log, groups } = this.#server;
     await this.#store({ ...(this.#place as Place), hasLeft: true });
-    clearInterval(this.#timer);
+    this.#timer.stop();
     groups.membership.hasLeft = true;
     groups.membership.isDrained = this.#isDraining;
     if (this.#isDraining) log.notice('This node is drained and may be stopped. If it is started again, it joins anew');

@@ -6,6 +6,6 @@ it.each([
   ['no work that is spread out', 400, 1, []],
   ['no few pieces that were interrupted', 400, 300, []],
 ])('reports %s', (_, everyMs, ms, expected) => {
-  const share = new TimeShare(3, 1);
-  expect([...Array(10).keys()].filter((i) => share.isExceededBy(i * everyMs, i * everyMs + ms))).toEqual(expected);
+  const share = new TimeShare(4, 1);
+  expect([...Array(10).keys()].filter((i) => share.isUsedUpBy(i * everyMs, i * everyMs + ms))).toEqual(expected);
 });

@@ -1,12 +1,6 @@
 /** The GROUP command. Its handlers report a problem by throwing. */
 
-import {
-  type Answer,
-  type CommandContext,
-  type Handler,
-  type Handlers,
-  wrapHandlers,
-} from '../../../acceptor/clients/handler.js';
+import { type Answer, type CommandContext, type Handlers, wrapHandlers } from '../../../acceptor/clients/handler.js';
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { PubSubParts } from '../../../acceptor/pubsub/parts.js';
@@ -72,16 +66,20 @@ const MEMBER_HANDLERS: Handlers<ClusterParts & Environment> = {
 
 type Parts = StatsParts & Environment & ShardParts & ClientParts & PubSubParts & LeaderlessParts;
 
+/** An answer that is ready is given at once, because a promise would stop and restart the reading of its connection. */
 function reporting(handlers: Handlers<Parts>): Handlers<Parts> {
-  return wrapHandlers(handlers, (handler) => (context) => waiting(context, answerOrFailure(handler, context)));
+  return wrapHandlers(handlers, (handler) => (context) => {
+    try {
+      const answer = handler(context);
+      return answer instanceof Promise ? waiting(context, answer.catch(failureOf)) : answer;
+    } catch (error) {
+      return failureOf(error);
+    }
+  });
 }
 
-async function answerOrFailure(handler: Handler<Parts>, context: CommandContext<Parts>): Promise<Answer> {
-  try {
-    return await handler(context);
-  } catch (error) {
-    return error instanceof Failure ? error : new Failure(`ERR ${(error as Error).message}`);
-  }
+function failureOf(error: unknown): Failure {
+  return error instanceof Failure ? error : new Failure(`ERR ${(error as Error).message}`);
 }
 
 export const GROUP_HANDLERS = inCluster(

@@ -1,6 +1,7 @@
 /**
  * Measures the bins. Keys and requests are counted by the engine. For the bytes, each call weighs the next keys of every
- * index (engine/bins/weigh.ts), and the average of the latest lap stands for all keys of a bin.
+ * index (engine/bins/weigh.ts), and the average of the latest lap stands for all keys of a bin. Those averages
+ * change slowly in a shard that keeps its size, so most calls leave such a shard out.
  */
 
 import type { ShardPort } from '../../../acceptor/shards/shard-port.js';
@@ -8,12 +9,16 @@ import { commandId } from '../../../config/commands/table.js';
 import { BINS } from '../../../engine/layout/bins.js';
 import { WEIGHT_ENTRY } from '../../../engine/layout/transfer.js';
 import type { BinSizes } from '../bin-data.js';
-import { databaseOfBin } from '../protocol/map.js';
+import { binsOfDatabase, databaseOfBin } from '../protocol/map.js';
 import { callShard, type DataParts } from './calls.js';
 
 const WEIGH = commandId('_weigh');
 /** A call's steps of about 2000 keys in database 0, which the shards divide. Any other index gets one. */
 const SLOT_STEPS = 16;
+/** A shard has kept its size while the keys of its bins, and its bytes, have changed by less than this part. */
+const STEADY_PART = 1 / 16;
+/** It is then weighed in one of so many calls. */
+const STEADY_CALLS = 8;
 const HASHES = 2 ** 32;
 
 /** The keys that one call has weighed. `share` is their part of all hashes. */
@@ -28,58 +33,109 @@ interface Lap {
   prefix: number;
   /** Oldest first. */
   readonly samples: Sample[];
-  /** The shard's counters at the last sample, and the share that has been weighed since they last changed. */
-  activity: string;
+  /** The shares that have been weighed since the shard's counters last changed, and since its size did. */
   unchangedShare: number;
+  steadyShare: number;
+}
+
+/** A shard's counters. The first two are by bin. */
+interface Counts {
+  readonly keys: readonly number[];
+  readonly requests: readonly number[];
+  readonly bytes: number;
 }
 
 const sum = <T>(all: readonly T[], of: (each: T) => number): number => all.reduce((total, each) => total + of(each), 0);
 const ALL_BINS = Array.from({ length: BINS }, (_, bin) => bin);
 
 export class Census {
-  readonly #parts: DataParts;
-  /** By shard, then by database. */
-  readonly #laps: Map<number, Lap>[];
+  readonly #shards: readonly ShardCensus[];
 
   constructor(parts: DataParts) {
-    this.#parts = parts;
-    this.#laps = parts.ports.map(() => new Map());
+    this.#shards = parts.ports.map((port) => new ShardCensus(parts, port));
   }
 
   async sizes(): Promise<BinSizes> {
-    const { ports } = this.#parts;
-    await Promise.all(ports.map((port) => this.#weighShard(port)));
-    return {
-      keys: ALL_BINS.map((bin) => sum(ports, (port) => keysOf(port, bin))),
-      bytes: ALL_BINS.map((bin) => Math.round(sum(ports, (port) => this.#bytesOf(port, bin)))),
-      requests: ALL_BINS.map((bin) => sum(ports, ({ engine }) => engine.exports.requestsInBin(bin))),
-    };
+    const add = (a: readonly number[], b: readonly number[]): number[] => a.map((n, bin) => n + (b[bin] as number));
+    const shards = await Promise.all(this.#shards.map((shard) => shard.sizes()));
+    return shards.reduce((a, b) => ({
+      keys: add(a.keys, b.keys),
+      bytes: add(a.bytes, b.bytes),
+      requests: add(a.requests, b.requests),
+    }));
+  }
+}
+
+class ShardCensus {
+  readonly #parts: DataParts;
+  readonly #port: ShardPort;
+  /** By database. */
+  readonly #laps = new Map<number, Lap>();
+  /** The bytes of a key, by bin. */
+  readonly #averages = new Float64Array(BINS);
+  /** The counters at the last call, and at the last change of size. */
+  #last: Counts | undefined;
+  #resized: Counts | undefined;
+  #calls = 0;
+
+  constructor(parts: DataParts, port: ShardPort) {
+    this.#parts = parts;
+    this.#port = port;
   }
 
-  async #weighShard(port: ShardPort): Promise<void> {
-    const laps = this.#laps[port.shard] as Map<number, Lap>;
-    const used = new Set(ALL_BINS.filter((bin) => keysOf(port, bin) !== 0).map(databaseOfBin));
-    for (const database of laps.keys()) if (!used.has(database)) laps.delete(database);
-    const activity = String(ALL_BINS.map((bin) => [keysOf(port, bin), port.engine.exports.requestsInBin(bin)]));
+  async sizes(): Promise<BinSizes> {
+    const { exports } = this.#port.engine;
+    const keys = ALL_BINS.map((bin) => exports.keysInBin(bin) >>> 0);
+    const requests = ALL_BINS.map((bin) => exports.requestsInBin(bin));
+    this.#note({ keys, requests, bytes: exports.liveBytes() });
+    const isTurn = ++this.#calls % STEADY_CALLS === 0;
+    // An idle shard needs only one lap.
+    for (const [database, lap] of this.#laps)
+      if (lap.steadyShare < 1 || (isTurn && lap.unchangedShare < 1)) await this.#advance(database, lap);
+    return { keys, requests, bytes: keys.map((count, bin) => Math.round(count * (this.#averages[bin] as number))) };
+  }
+
+  #note(counts: Counts): void {
+    const last = this.#last;
+    this.#last = counts;
+    if (last !== undefined && distance(last.keys, counts.keys) + distance(last.requests, counts.requests) === 0) return;
+    if (this.#resized === undefined || !isSteady(this.#resized, counts)) this.#resized = counts;
+    const used = new Set(ALL_BINS.filter((bin) => counts.keys[bin] !== 0).map(databaseOfBin));
+    for (const database of this.#laps.keys()) if (!used.has(database)) this.#laps.delete(database);
     for (const database of used) {
-      const lap = laps.get(database) ?? { prefix: 0, samples: [], activity, unchangedShare: 0 };
-      laps.set(database, lap);
-      if (lap.activity !== activity) Object.assign(lap, { activity, unchangedShare: 0 });
-      // An idle shard needs only one lap.
-      if (lap.unchangedShare >= 1) continue;
-      const sample = await this.#weigh(port.shard, database, lap);
-      lap.samples.push(sample);
-      lap.unchangedShare += sample.share;
-      while (sum(lap.samples.slice(1), ({ share }) => share) >= 1) lap.samples.shift();
+      const lap = this.#laps.get(database) ?? { prefix: 0, samples: [], unchangedShare: 0, steadyShare: 0 };
+      this.#laps.set(database, lap);
+      lap.unchangedShare = 0;
+      if (this.#resized === counts) lap.steadyShare = 0;
     }
   }
 
-  async #weigh(shard: number, database: number, lap: Lap): Promise<Sample> {
+  async #advance(database: number, lap: Lap): Promise<void> {
+    const { samples } = lap;
+    const sample = await this.#weigh(database, lap);
+    samples.push(sample);
+    lap.unchangedShare += sample.share;
+    lap.steadyShare += sample.share;
+    while (sum(samples.slice(1), ({ share }) => share) >= 1) samples.shift();
+    const totals = binsOfDatabase(database).map((bin) => ({
+      bin,
+      keys: sum(samples, ({ keys }) => keys[bin] as number),
+      bytes: sum(samples, ({ bytes }) => bytes[bin] as number),
+    }));
+    // A bin that no sample has met is taken to be like the others.
+    const usual = sum(totals, ({ bytes }) => bytes) / (sum(totals, ({ keys }) => keys) || 1);
+    for (const { bin, keys, bytes } of totals) this.#averages[bin] = keys === 0 ? usual : bytes / keys;
+  }
+
+  async #weigh(database: number, lap: Lap): Promise<Sample> {
     const sample = { keys: new Float64Array(BINS), bytes: new Float64Array(BINS), share: 0 };
-    const most = database === 0 ? Math.ceil(SLOT_STEPS / this.#laps.length) : 1;
+    const most = database === 0 ? Math.ceil(SLOT_STEPS / this.#parts.ports.length) : 1;
     for (let steps = most; steps > 0 && sample.share < 1; steps--) {
       const from = lap.prefix;
-      const [next, weights] = (await callShard(this.#parts, shard, WEIGH, [from], { database })) as [number, Buffer];
+      const [next, weights] = (await callShard(this.#parts, this.#port.shard, WEIGH, [from], { database })) as [
+        number,
+        Buffer,
+      ];
       for (const bin of ALL_BINS) {
         sample.keys[bin] = (sample.keys[bin] as number) + weights.readDoubleLE(bin * WEIGHT_ENTRY);
         sample.bytes[bin] = (sample.bytes[bin] as number) + weights.readDoubleLE(bin * WEIGHT_ENTRY + 8);
@@ -89,19 +145,19 @@ export class Census {
     }
     return sample;
   }
-
-  #bytesOf(port: ShardPort, bin: number): number {
-    const keys = keysOf(port, bin);
-    const samples = this.#laps[port.shard]?.get(databaseOfBin(bin))?.samples;
-    if (keys === 0 || samples === undefined) return 0;
-    const total = (field: 'keys' | 'bytes', bins: readonly number[]): number =>
-      sum(samples, (sample) => sum(bins, (each) => sample[field][each] as number));
-    // A bin that no sample has met is taken to be like the others.
-    const like = total('keys', [bin]) === 0 ? ALL_BINS : [bin];
-    return (keys * total('bytes', like)) / Math.max(1, total('keys', like));
-  }
 }
 
-function keysOf({ engine }: ShardPort, bin: number): number {
-  return engine.exports.keysInBin(bin) >>> 0;
+function distance(a: readonly number[], b: readonly number[]): number {
+  let total = 0;
+  for (let bin = 0; bin < BINS; bin++) total += Math.abs((a[bin] as number) - (b[bin] as number));
+  return total;
+}
+
+/** A bin that gets its first keys, as after a move, has no average yet. */
+function isSteady(before: Counts, { keys, bytes }: Counts): boolean {
+  return (
+    Math.abs(bytes - before.bytes) < STEADY_PART * bytes &&
+    distance(before.keys, keys) < STEADY_PART * sum(keys, Number) &&
+    keys.every((count, bin) => count === 0 || before.keys[bin] !== 0)
+  );
 }

@@ -4,7 +4,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import { commandId } from '../../../config/commands/table.js';
-import { policyOf } from '../../../config/index.js';
+import { databasesWithRules, policyOf } from '../../../config/index.js';
 import { BIN_ABSENT, BIN_IMPORTING } from '../../../engine/layout/bins.js';
 import type { BinData } from '../bin-data.js';
 import { CHUNK_BYTES, CHUNK_WEIGHT, callShard, type DataParts, shardsOf, tableOf } from './calls.js';
@@ -47,6 +47,9 @@ async function purge(parts: DataParts, loader: Loader, bins: readonly number[], 
 const EVICTABLE_PART = 0.9;
 
 function evictsMost({ config: { current }, ports }: DataParts & Pick<Environment, 'config'>): boolean {
+  // Counting the keys of database 0 visits every slot.
+  if (databasesWithRules(current).length === 0 && !current.maxmemoryPolicy.startsWith('volatile'))
+    return current.maxmemoryPolicy !== 'noeviction';
   let [keys, evictable] = [0, 0];
   for (let database = 0; database < current.databases; database++) {
     const policy = policyOf(current, database);

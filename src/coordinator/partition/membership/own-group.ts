@@ -29,7 +29,7 @@ export type MembershipParts = Environment & ReplicaParts & Pick<Lifecycle, 'isSt
 export function currentView({ config, elapsed }: Environment, { map, gossip, transits }: OwnGroup): View {
   if (map === undefined) throw new Error('this cluster is not partitioned');
   const { clusterBalance, replaceAfter } = config.current;
-  const reportOf = (group: GroupId) => (gossip.isUp(group) ? gossip.heardOf(group).report : undefined);
+  const reportOf = (group: GroupId) => gossip.reportOf(group);
   const awaitsNode = clusterBalance && transits.note(map, elapsed(), (group) => reportOf(group) !== undefined);
   return viewOf(map, reportOf, { isAutomatic: clusterBalance, awaitsNode, replaceAfterMs: replaceAfter * 1000 });
 }

@@ -151,9 +151,14 @@ export function binsOf({ claims }: ClusterMap, id: GroupId): number[] {
   return bins;
 }
 
-/** `binsOf` for all owners, in one pass. */
-export function binsByOwner({ claims }: ClusterMap): Map<GroupId, number[]> {
+const ownersBins = new WeakMap<readonly Claim[], ReadonlyMap<GroupId, readonly number[]>>();
+
+/** `binsOf` for all owners, in one pass for each map. */
+export function binsByOwner({ claims }: ClusterMap): ReadonlyMap<GroupId, readonly number[]> {
+  const known = ownersBins.get(claims);
+  if (known !== undefined) return known;
   const all = new Map<GroupId, number[]>();
+  ownersBins.set(claims, all);
   for (const [bin, { owner }] of claims.entries()) all.get(owner)?.push(bin) ?? all.set(owner, [bin]);
   return all;
 }

@@ -64,6 +64,11 @@ export interface KeeperPorts {
   readonly notify: (event: KeeperEvent) => void;
 }
 
+/** This node's roster, unless the receiver's last report shows that it has that. */
+function rosterFor(receiver: Report | undefined, { cluster, number, roster }: Report): Roster | undefined {
+  return receiver?.cluster === cluster && receiver.number >= number ? undefined : roster;
+}
+
 export class Keeper {
   readonly #ports: KeeperPorts;
   readonly contacts: Contacts;
@@ -159,13 +164,14 @@ export class Keeper {
     const listed = this.#ports.listed();
     const members = [...this.#others, ...this.#stopped].map(({ address }) => address);
     contacts.beginRound(this.#others, [...members, ...listed, ...strangers]);
-    if (incarnation.hasLease) this.#former = { roster: roster as Roster, listed: this.listed };
+    const own = this.#report();
+    if (incarnation.hasLease) this.#former = { roster: roster as Roster, listed: own.listed };
     const due = listed.filter(
       (address) => contacts.round % LIST_ROUNDS === 0 || contacts.outcomeAt(address) === undefined,
     );
-    this.#askAll(incarnation.hasLease ? [...members, ...due] : [...members, ...listed, ...strangers]);
-    if (roster === undefined) this.#maybeFound();
-    else this.#review(roster);
+    this.#askAll(incarnation.hasLease ? [...members, ...due] : [...members, ...listed, ...strangers], own);
+    if (roster === undefined) this.#maybeFound(own);
+    else this.#review(roster, own);
   }
 
   /** Throws if the nodes' options differ. */
@@ -177,7 +183,8 @@ export class Keeper {
     const { incarnation } = this;
     const { proposal } = request;
     const vote = proposal !== undefined && incarnation.isPeer(request) ? incarnation.vote(proposal) : undefined;
-    return { ...this.#report(request), grants: incarnation.grants(request), vote };
+    const own = this.#report();
+    return Object.assign(own, { roster: rosterFor(request, own), grants: incarnation.grants(request), vote });
   }
 
   /** Whether the heir can be sure that no unknown group has bins of a lost one. */
@@ -193,19 +200,26 @@ export class Keeper {
     });
   }
 
-  /** `to` is the receiver's last report. */
-  #report(to?: Report): Report {
+  #report(): Report & { readonly listed: number } {
     const { incarnation } = this;
     const { id, roster, isIdle } = incarnation;
     const { name, address, options, replicas } = this.#ports.describe();
-    const holdings = this.#ports.holdings(incarnation);
+    const { logs, leads, awaited, home, isDrained } = this.#ports.holdings(incarnation);
     const { cluster = '', number = 0 } = roster ?? {};
-    this.#hasHadGroup ||= holdings.home !== '';
-    this.#isDrained ||= holdings.isDrained;
+    this.#hasHadGroup ||= home !== '';
+    this.#isDrained ||= isDrained;
     return {
-      ...holdings,
-      ...{ self: { id, name, address }, options, replicas, cluster, number },
-      roster: to?.cluster === cluster && to.number >= number ? undefined : roster,
+      logs,
+      leads,
+      awaited,
+      home,
+      isDrained,
+      self: { id, name, address },
+      options,
+      replicas,
+      cluster,
+      number,
+      roster,
       isIdle: isIdle && !this.#isDrained && !this.#isStopping,
       listed: this.listed,
       isStopping: this.#isStopping,
@@ -245,22 +259,22 @@ export class Keeper {
     if (!this.#isDrained && !this.#isStopping) this.#ports.notify({ type });
   }
 
-  #askAll(addresses: readonly HostPort[]): void {
-    const own = this.#report();
+  #askAll(addresses: readonly HostPort[], own: Report = this.#report()): void {
     if (this.incarnation.grants(own)) this.incarnation.noteGrant(own, this.#ports.leaseClock());
     for (const address of addresses) {
       const text = hostPortText(address);
       if (this.#asking.has(text)) continue;
       this.#asking.add(text);
-      void this.#call(address).then(() => this.#asking.delete(text));
+      void this.#call(address, own).then(() => this.#asking.delete(text));
     }
   }
 
-  async #call(address: HostPort, proposal?: Proposal): Promise<RosterReply | undefined> {
+  async #call(address: HostPort, own: RosterRequest = this.#report()): Promise<RosterReply | undefined> {
     const { contacts, incarnation } = this;
     const isThere = (node: Member): boolean => hostPortText(node.address) === hostPortText(address);
     const [expected, stopped] = [this.#others.filter(isThere), this.#stopped.find(isThere)];
-    const request = { ...this.#report(contacts.reports.find(({ self }) => self.id === expected[0]?.id)), proposal };
+    const last = contacts.reports.find(({ self }) => self.id === expected[0]?.id);
+    const request = { ...own, roster: rosterFor(last, own) };
     const askedAt = this.#ports.leaseClock();
     this.#ports.liveness.noteAsked(address);
     const reply = await this.#ports.call(address, request);
@@ -287,9 +301,8 @@ export class Keeper {
   }
 
   /** Two nodes may both do this. Each node enters only one roster, so at most one of them gets a quorum. */
-  #maybeFound(): void {
+  #maybeFound(own: Report): void {
     const { contacts, nodes } = this;
-    const own = this.#report();
     const { reports } = contacts;
     const idle = reports.filter(
       ({ isIdle }, i) => isIdle && reports.findIndex(({ self }) => self.name === reports[i]?.self.name) === i,
@@ -306,9 +319,9 @@ export class Keeper {
     if (this.#isDue(isPossible ? 'found' : undefined, rounds)) this.#learn(firstRoster(own, others, nodes));
   }
 
-  #review(roster: Roster): void {
+  #review(roster: Roster, own: Report): void {
     const { incarnation, contacts } = this;
-    const picture = this.#picture(roster);
+    const picture = this.#picture(roster, own);
     const gone = this.#others.filter((member) => contacts.isGone(member)).length;
     // A member of two has taken part in every choice, so it can go on when the other is gone.
     const quorum = roster.size === 2 && gone === 1 ? 1 : incarnation.quorum;
@@ -322,16 +335,16 @@ export class Keeper {
     } else {
       // An accepted roster stops the grants, so its choice must be completed.
       const next = incarnation.accepted?.next ?? nextRoster(picture);
-      const rank = picture.up.filter(({ self }) => self.name < this.#ports.describe().name).length;
+      const rank = picture.up.filter(({ self }) => self.name < own.self.name).length;
       if (this.#isDue(next, 1 + rank) && !this.#isProposing) void this.#propose(roster, next as Roster, quorum);
     }
   }
 
-  #picture(roster: Roster): Picture {
+  #picture(roster: Roster, own: Report): Picture {
     const { contacts } = this;
     const { replaceAfterMs, map } = this.#ports;
     const { reports } = contacts;
-    const members = [this.#report(), ...reports].filter(
+    const members = [own, ...reports].filter(
       ({ self, cluster }) => cluster === roster.cluster && hasMember(roster, self.id),
     );
     const down = this.#others.filter(
@@ -375,7 +388,7 @@ export class Keeper {
       };
       count(incarnation.id, incarnation.vote(proposal));
       const calls = this.#others.map(async ({ address }) => {
-        const reply = await this.#call(address, proposal);
+        const reply = await this.#call(address, { ...this.#report(), proposal });
         if (reply !== undefined) count(reply.self.id, reply.vote);
       });
       void Promise.all(calls).then(() => resolve(undefined));

@@ -131,8 +131,18 @@ const isMessage = shape({
   vote: optional(shape({ ballot: isCount, accepted: optional(isProposal) })),
 });
 
+/** While nothing changes, each node repeats one request and one reply. */
+const KEPT_MAX = 256;
+const KEPT_LENGTH_MAX = 1024;
+const parsed = new Map<string, RosterRequest & RosterReply>();
+
 export function parseRosterMessage(json: string): RosterRequest & RosterReply {
+  const known = parsed.get(json);
+  if (known !== undefined) return known;
   const value: unknown = JSON.parse(json);
   if (!isMessage(value)) throw new Error('this is no message about a roster');
-  return value as RosterRequest & RosterReply;
+  const message = value as RosterRequest & RosterReply;
+  if (parsed.size === KEPT_MAX) parsed.clear();
+  if (json.length <= KEPT_LENGTH_MAX && message.roster === undefined) parsed.set(json, message);
+  return message;
 }
