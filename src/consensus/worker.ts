@@ -2,9 +2,9 @@
 
 import type { LockOptions } from '../base/files/lock/lock-directory.js';
 import { isBug } from '../base/is-bug.js';
-import { growYoungIfCostly } from '../base/system/young-generation.js';
 import type { ToConsensus } from '../rings/messages/consensus.js';
 import { limitLitter } from '../shards/wasm/litter.js';
+import { growYoungIfCostly } from '../shards/wasm/young-generation.js';
 import { finishFirstSnapshot, forgetEnds } from './compaction/first-snapshot.js';
 import { takeSaved } from './compaction/take-saved.js';
 import { type Leaderless, openLeaderless } from './leaderless/open.js';

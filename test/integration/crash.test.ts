@@ -26,7 +26,7 @@ async function crash(client: RawClient, how: 'THROW' | 'TRAP'): Promise<void> {
 
 describe.each([
   { shards: 1, dispatch: 'auto' },
-  { shards: 4, dispatch: 'direct' },
+  { shards: 4, dispatch: 'direct', 'debug-shard-threads': 'yes' },
   { shards: 4, dispatch: 'ring' },
   ...ifThorough({ shards: 1, dispatch: 'ring' }),
 ])('a shard that crashes ($shards shards, dispatch $dispatch)', (options) => {

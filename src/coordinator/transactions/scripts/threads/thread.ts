@@ -1,7 +1,7 @@
 /** The acceptor's handle on a script thread (worker.ts). The thread keeps the process alive only while it is needed. */
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { Logger } from '../../../../base/logger/index.js';
-import { allowYoungGrowth } from '../../../../base/system/young-generation.js';
+import { allowYoungGrowth } from '../../../../shards/wasm/young-generation.js';
 import {
   Control,
   type Done,

@@ -8,8 +8,9 @@
 import type { NodeGCPerformanceDetail, PerformanceEntry } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
-import { TimeShare } from '../time-share.js';
-import { RUNTIME } from './runtime.js';
+import { RUNTIME } from '../../base/system/runtime.js';
+import { TimeShare } from '../../base/time-share.js';
+import { Flag } from '../../rings/flag.js';
 
 // The bundle replaces an import of this module with one that has only the clock.
 const { constants, PerformanceObserver } = process.getBuiltinModule('node:perf_hooks');
@@ -64,15 +65,16 @@ export function allowYoungGrowth(): () => void {
   return () => add(count, -1);
 }
 
-function add(count: Int32Array, change: number): void {
-  const before = Atomics.add(count, 0, change);
+function add(words: Int32Array, change: number): void {
+  const count = new Flag(words, 0);
+  const before = count.add(change);
   if (before !== 0 && before + change !== 0) return;
   let isGrowing: boolean;
   // Another thread may change the count, and set the flag, before this one has.
   do {
-    isGrowing = Atomics.load(count, 0) !== 0;
+    isGrowing = count.get() !== 0;
     setFlagsFromString(`--semi-space-growth-factor=${isGrowing ? 2 : 1}`);
-  } while (isGrowing !== (Atomics.load(count, 0) !== 0));
+  } while (isGrowing !== (count.get() !== 0));
 }
 
 /** Whether a larger young generation would have put this collection off. */
