@@ -22,7 +22,7 @@ RUN ln -s /opt/ringshard/dist/main.js /usr/local/bin/ringshard \
 # Loopback can't be reached from outside a container. Protected mode stays on.
 ENV RINGSHARD_BIND="* -::*" RINGSHARD_HTTP_BIND="* -::*"
 # glibc would keep freed memory, in an arena for each thread.
-ENV MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=262144 MALLOC_TRIM_THRESHOLD_=2097152
+ENV MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=1048576 MALLOC_TRIM_THRESHOLD_=8388608
 # A number, so that Kubernetes can tell that it is not root.
 USER 1000:1000
 WORKDIR /data

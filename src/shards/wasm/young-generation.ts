@@ -3,7 +3,7 @@
  * took, so each of a server's would end at 32 MiB or more. Here one grows only if collecting it is costly.
  *
  * The main thread's size cannot be set once it runs, but the factor of growth can. That is a flag of the whole process,
- * so the threads share a count of those that need growth. In an embedded server there is none, and nothing is changed.
+ * so the threads share a count of the reasons for growth. In an embedded server there is none, and nothing is changed.
  */
 import type { NodeGCPerformanceDetail, PerformanceEntry } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
@@ -17,7 +17,9 @@ const { constants, PerformanceObserver } = process.getBuiltinModule('node:perf_h
 
 const COUNT = 'ringshard:growing';
 /** A young generation grows once its collections take this long within a second. */
-const COSTLY_MS = 20;
+const COSTLY_MS = 10;
+/** It may then double several times, because V8 shrinks it in each pause between bursts. */
+const GROWTH_MS = 1000;
 /** One collection counts for at most this. */
 const COLLECTION_MAX_MS = 1;
 /** The last release that is known to have the flag. V8 prints an error for one that it lacks. */
@@ -46,14 +48,18 @@ export function prepareYoungLimit(): () => void {
 export function growYoungIfCostly(costlyMs: number = COSTLY_MS): void {
   if (getEnvironmentData(COUNT) === undefined) return;
   const share = new TimeShare(costlyMs, COLLECTION_MAX_MS);
-  let endGrowth: (() => void) | undefined;
+  const pending: (() => void)[] = [];
+  const endOldest = (): void => pending.shift()?.();
+  // A guest's thread may end before its timers.
+  process.once('exit', () => {
+    while (pending.length !== 0) endOldest();
+  });
   new PerformanceObserver((list) => {
-    let isCostly = false;
-    for (const { startTime, duration } of list.getEntries().filter(isForSpace))
-      isCostly ||= share.isUsedUpBy(startTime, startTime + duration);
-    // V8 grows it during a collection, so growth is allowed until the next one.
-    endGrowth?.();
-    endGrowth = isCostly ? allowYoungGrowth() : undefined;
+    for (const { startTime, duration } of list.getEntries().filter(isForSpace)) {
+      if (!share.isUsedUpBy(startTime, startTime + duration)) continue;
+      pending.push(allowYoungGrowth());
+      setTimeout(endOldest, GROWTH_MS).unref();
+    }
   }).observe({ type: 'gc' });
 }
 
