@@ -23,12 +23,12 @@ import { type Durability, guestOrigin, type LogOrigin } from './durability/durab
 import { LogSwitch } from './durability/log-switch.js';
 import { StoredData } from './durability/stored-data.js';
 import { Listeners } from './listeners.js';
-import { Maintenance } from './maintenance.js';
+import { Maintenance, type MaintenanceParts } from './maintenance.js';
 import { hashKey, makeMemories } from './memories.js';
 import { withHeldClients } from './place/held-clients.js';
 import { leaveRoster } from './place/leaving.js';
 import type { Placement } from './place/placement.js';
-import { startShardThreads } from './shard-threads.js';
+import { type Deferral, startShardThreads } from './shard-threads.js';
 import { Shutdown } from './shutdown.js';
 import type { Snapshots } from './snapshot/snapshots.js';
 import { SpareMemory } from './spare-memory.js';
@@ -55,8 +55,8 @@ export interface ServerOptions {
   readonly isFresh?: boolean;
   /** Serves only clients within the process. */
   readonly hasNoPort?: boolean;
-  /** Starts the shards' threads only when they have enough work, unless there is a log or `dispatch` is `ring`. */
-  readonly defersThreads?: boolean;
+  /** Starts the shards' threads only when they have enough work, unless the configuration asks for them. */
+  readonly deferral?: Deferral | undefined;
   /** Loads Lua at the start. Otherwise the first script does, and delays all clients for some milliseconds. */
   readonly preloadsLua?: boolean;
   /** Uses the build of the engine that has assertions. */
@@ -64,7 +64,7 @@ export interface ServerOptions {
   /** Set if the server must find its place in a cluster before it opens its log (node.ts). */
   readonly placement?: Placement | undefined;
   /** The node's other servers (guests/host.ts). They stop before this one, which has their ports. */
-  readonly guests?: { review(): void; reloadTls(): void; stop(): Promise<void> } | undefined;
+  readonly guests?: (MaintenanceParts['guests'] & { reloadTls(): void; stop(): Promise<void> }) | undefined;
   /** Set if this server is such a guest. */
   readonly guestOf?: { readonly group: string; readonly host: Server };
 }
@@ -263,7 +263,7 @@ export class Server {
     this.listeners = new Listeners(parts);
     const { pool, supervisor } = startShardThreads({
       ...{ server: parts, module, memories },
-      defersThreads: options.defersThreads === true && !isLogged && config.current.dispatch !== 'ring',
+      deferral: options.deferral,
       isReplica: () => this.durability !== undefined,
       giveUp: (reason) => void this.#endBySelf(1, this.durability?.explain(reason) ?? reason),
     });

@@ -13,7 +13,14 @@ it.runIf(IS_THOROUGH)('bench:requests measures every row of one node', { timeout
     `${name}/per-second`,
     `${name}/cpu`,
   ]);
-  for (const id of [...ids, 'memory/plain/0x', 'memory/log/4x', 'scripts/everysec-BullMQ/per-second', 'start/eval'])
+  for (const id of [
+    ...ids,
+    'memory/plain/0x',
+    'memory/log/4x',
+    'memory/log/4x/anonymous',
+    'scripts/everysec-BullMQ/per-second',
+    'start/eval',
+  ])
     expect(sampled(json, id).ringshard, id).toBeGreaterThan(0);
   for (const { id } of PAGE_ROWS)
     for (const server of ['ringshard', 'floor']) expect(sampled(json, id)[server], id).toBeGreaterThan(0);
