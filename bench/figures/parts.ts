@@ -33,7 +33,7 @@ const OF_ONE_NODE = {
   threads: { command: 'threads', size: '--rounds 3 --requests 50000', isOnLts: true },
   protocols: {
     command: 'protocols --only memcached,http/keys',
-    size: '--reuse --rounds 3 --seconds 1 --warmup 0.3 --keys 1000',
+    size: '--reuse --rounds 3 --seconds 1 --warmup 0.5 --keys 1000',
   },
   tags: { command: 'cache --tags', size: '--rounds 1' },
   types: { command: 'types --only bloom,json --no-redis', size: '--rounds 3 --requests 100000' },

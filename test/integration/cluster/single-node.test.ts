@@ -57,8 +57,8 @@ describe('a cluster of one node', () => {
     expect(await client.call('READONLY')).toBe('OK');
     expect(await client.call('ASKING')).toBe('OK');
     expect(await client.call('HELLO')).toContain('cluster');
-    expect(await client.call('INFO', 'cluster')).toBe(
-      '# Cluster\r\ncluster_enabled:1\r\ncluster_tolerated_failures:0\r\n',
+    expect(await client.call('INFO', 'cluster')).toContain(
+      '# Cluster\r\ncluster_enabled:1\r\ncluster_tolerated_failures:0\r\ncluster_cross_slot:refuse\r\n',
     );
     expect((await client.call('ROLE')) as unknown[]).toMatchObject(['master', expect.any(Number), []]);
   });
