@@ -148,17 +148,15 @@ export class Counters {
   /** A counter STAT_... of all shards, since startup. */
   sum(offset: number): number {
     let sum = 0;
-    for (const { engine } of this.#ports) sum += readCounter(engine, offset);
+    for (const { engine } of this.#ports) sum += Number(countersOf(engine)[offset / 8]);
     return sum;
   }
 }
 
-/** A shard's thread may carry into the high word meanwhile. A view of 64 bits would have to be made for each memory. */
-function readCounter({ unsigned }: Engine, offset: number): number {
-  const at = (STATS + offset) >>> 2;
-  for (;;) {
-    const high = Atomics.load(unsigned, at + 1);
-    const low = Atomics.load(unsigned, at);
-    if (high === Atomics.load(unsigned, at + 1)) return high * 2 ** 32 + low;
-  }
+/** By memory, because a shard may get another. A counter must be read in one piece, while its shard's thread writes it. */
+const VIEWS = new WeakMap<Uint8Array, BigUint64Array>();
+
+function countersOf({ bytes }: Engine): BigUint64Array {
+  if (!VIEWS.has(bytes)) VIEWS.set(bytes, new BigUint64Array(bytes.buffer, STATS));
+  return VIEWS.get(bytes) as BigUint64Array;
 }
