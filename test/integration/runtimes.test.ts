@@ -86,8 +86,10 @@ for (const runtime of [BUN, DENO]) {
       writeFileSync(join(cwd, 'package.json'), '{ "dependencies": { "ringshard": "*", "ioredis": "*" } }');
       const [program, ...args] = [...node, 'main.mjs'];
       const options = { cwd, env: { ...process.env, NO_COLOR: '1' }, timeout: 100_000 };
-      const { stdout } = await promisify(execFile)(program as string, args, options);
-      expect(stdout).toBe(`3000001\n3000002\nOK\n${runtime === BUN ? 'value\n' : ''}`);
+      const run = async (part: string) =>
+        (await promisify(execFile)(program as string, [...args, part], options)).stdout;
+      expect(await run('saved')).toBe('3000001\n3000002\n');
+      expect(await run('clients')).toBe(`OK\n${runtime === BUN ? 'value\n' : ''}`);
     });
   });
 }
