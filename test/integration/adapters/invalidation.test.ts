@@ -102,7 +102,9 @@ class Workload {
       ...this.#local.map((cache) => cache.stats().localHits),
     ];
     const before = sample();
-    await waitFor(() => sample().every((count, i) => count > (before[i] as number) + 2));
+    await waitFor(() => sample().every((count, i) => count > (before[i] as number) + 2)).catch(() =>
+      expect.fail(`some of the counts ${before} have hardly grown: ${sample()}`),
+    );
   }
 
   failure(): Promise<void> {
