@@ -119,6 +119,29 @@ it('with refuse, holds a writing transaction behind earlier plain commands, but 
   expect([await held, await overlapping]).toEqual([[2], [2]]);
 });
 
+it("reads what its client's earlier requests have written, while those wait for a replica", {
+  timeout: 120_000,
+}, async () => {
+  const replicated = await Groups.start(2, {
+    replicas: 2,
+    options: { 'cluster-cross-slot': 'split', 'cluster-tick': 500 },
+  });
+  onTestFinished(() => replicated.end());
+  for (const node of replicated.nodes) {
+    const client = await node.open();
+    onTestFinished(() => client.close());
+    let count = Number(await client.call('GET', NEAR));
+    const script = ['EVAL', "return {redis.call('GET', KEYS[1]), redis.call('SET', KEYS[2], 1)}", 2, NEAR, FAR];
+    for (const reads of [
+      transaction(['GET', NEAR], ['SET', FAR, 1]),
+      transaction(['GET', NEAR], ['CACHE.INVALIDATE', 'tag']),
+      [script],
+    ])
+      for (let round = 0; round < 5; round++)
+        expect(await pipe(client, [['INCR', NEAR], ...reads]), `${reads}`).toEqual([`${++count}`, 'OK']);
+  }
+});
+
 it("applies the user's rules to each call", async () => {
   await ask(asked, 'ACL', 'SETUSER', 'site', 'on', 'nopass', '+@all', '~*:own');
   const client = await open();

@@ -136,7 +136,8 @@ export class SplitTransaction<Parts extends TransactionParts> {
       const next = nextParts(parts, from);
       const first = (next[0] as Part).commands[0] as QueuedCommand;
       from += next.length;
-      if (connection.awaitsForwarded || next[0]?.isPlain !== true)
+      // This node's parts run on another connection, so they would overtake the client's requests that are in the log.
+      if (connection.awaitsForwarded || !connection.isDoneHere || next[0]?.isPlain !== true)
         yield* settled(server.routing.singles.afterEarlier(connection));
       if (isOnAcceptor(first)) {
         const answer = yield* runLocal(server, this.#handlers, client, first);
