@@ -30,6 +30,8 @@ export class Flusher {
   #due = 0;
   /** Number of flush requests. */
   calls = 0;
+  /** The number of the latest request that was not refused. */
+  #accepted = 0;
 
   constructor(server: Parts) {
     this.#server = server;
@@ -37,7 +39,7 @@ export class Flusher {
 
   /** `seconds` is a memcached expiry time; zero or less flushes immediately. Resolves to a RESP error on failure. */
   async flush(seconds: number): Promise<string | undefined> {
-    this.calls++;
+    const call = ++this.calls;
     const refusal = this.#server.gate.refusal(FLUSHDB);
     if (refusal !== undefined) return refusal;
     const { now, toWallClock, waitTime, groups, everywhere } = this.#server;
@@ -45,6 +47,9 @@ export class Flusher {
     const down =
       seconds > 0 && groups.isPartitioned && (await countKeys(everywhere, SCOPE).then(() => undefined, errorOf));
     if (down) return down;
+    // Another client's later request has replaced this one during the wait.
+    if (call < this.#accepted) return undefined;
+    this.#accepted = call;
     this.cancel();
     if (seconds <= 0) return this.#empty();
     const ms = seconds * 1000;
