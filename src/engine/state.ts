@@ -146,6 +146,8 @@ export class State {
   suspendedCount: u32;
   /** Entries in the filter at LOCKS; 0 lets every command skip the look-up. */
   heldKeys: u32;
+  /** A bit for each part of that filter whose counters may not all be zero. */
+  usedFilterParts: u32;
   /** job/filter.ts: how many of those are connections, whether every key is held, and the job that holds the shard. */
   heldConnections: u32;
   holdsEveryKey: bool;

@@ -74,6 +74,11 @@ interface Opened {
 /** A client yields after this many long reads in a row that filled their buffer: Node.js would make up to 32. */
 const LONG_READS_MAX = 4;
 const LONG_READ_BYTES = 256 * 1024;
+/**
+ * The size of the read after a long argument. The next request probably has one too, whose start is copied twice. This
+ * much fills its first chunk (engine/wire/request.ts), so one more read can take the rest.
+ */
+const HEAD_BYTES = 9 * 1024;
 
 /** Bun ignores `allowHalfOpen` on a socket that exists already. */
 const HALF_OPEN = { allowHalfOpen: RUNTIME === 'Bun' };
@@ -241,21 +246,25 @@ export class TcpListener {
   #openPlain(accepted: Socket): Opened {
     const usual = this.#bounceBuffer.bytes.subarray(0, this.#readBytes);
     let next: Uint8Array = usual;
+    let isInArgument = false;
     let longReads = 0;
-    const callback = (length: number): boolean => {
-      const { connection } = opened;
-      if (next === usual) this.#read(opened, length);
-      else {
-        this.#acceptor.shortReads.run();
-        this.#readLong(connection, next.subarray(), length);
-      }
-      if (length < usual.length && next === usual) return true;
+    const chooseNext = (connection: Connection, length: number): void => {
       // Memory is set aside only in proportion to what the client has sent.
-      const expected = Math.min(length * 4, this.#acceptor.intake.readBytes(this.#opened.size, LONG_READ_BYTES));
+      const sent = isInArgument ? length : usual.length;
+      const expected = Math.min(sent * 4, this.#acceptor.intake.readBytes(this.#opened.size, LONG_READ_BYTES));
       const space = this.#acceptor.argumentSpace(connection, expected);
-      if (length < next.length) longReads = 0;
-      else if (next !== usual && ++longReads % LONG_READS_MAX === 0) connection.yieldToOthers();
-      next = space === undefined ? usual : asReadBuffer(space);
+      if (length < next.length || space === undefined) longReads = 0;
+      else if (isInArgument && ++longReads % LONG_READS_MAX === 0) connection.yieldToOthers();
+      if (space !== undefined) next = asReadBuffer(space);
+      else next = isInArgument ? usual.subarray(0, HEAD_BYTES) : usual;
+      isInArgument = space !== undefined;
+    };
+    const callback = (length: number): boolean => {
+      if (isInArgument) {
+        this.#acceptor.shortReads.run();
+        this.#readLong(opened.connection, next.subarray(), length);
+      } else this.#read(opened, length);
+      if (length === usual.length || next !== usual) chooseNext(opened.connection, length);
       return true;
     };
     const socket = takeOver(accepted, { buffer: () => next, callback }) ?? accepted;

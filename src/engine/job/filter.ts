@@ -30,6 +30,8 @@ const WIDE_MIN: u32 = 8192;
 /** A longer prefix is cut to this length. */
 const PREFIX_MAX: u32 = 31;
 const COUNTERS: u32 = LOCKS_SIZE / 2;
+/** Each long request clears the filter twice, so only the parts that have been used are filled. */
+const PART_SIZE: u32 = LOCKS_SIZE / 32;
 
 /** A hash has two counters; their indexes are the halves of the result. With one, every 32,768th key would wait. */
 @inline
@@ -48,8 +50,10 @@ function ofConnection(connection: u32): u64 {
 }
 
 export function clearFilter(): void {
-  memory.fill(LOCKS, 0, LOCKS_SIZE);
   const s = state();
+  for (; s.usedFilterParts != 0; s.usedFilterParts &= s.usedFilterParts - 1) {
+    memory.fill(LOCKS + ctz(s.usedFilterParts) * PART_SIZE, 0, PART_SIZE);
+  }
   s.heldKeys = <u32>(s.exclusiveJob != 0);
   s.heldConnections = 0;
   s.holdsEveryKey = false;
@@ -64,6 +68,7 @@ export function clearFilter(): void {
 @inline
 function changeCounter(index: u32, change: i32): void {
   const count: u32 = load<u16>(counterAt(index));
+  state().usedFilterParts |= 1 << (<u32>counterAt(index) - LOCKS) / PART_SIZE;
   if (count != 0xffff) store<u16>(counterAt(index), count + change);
   else if (change < 0) state().rescan = 1;
 }
