@@ -83,7 +83,7 @@ export function keysIn(logical: u32): u32 {
 /** Estimates how many of `count` keys of a database are visible. Exact if none of its keys or all are hidden. */
 export function visibleShare(logical: u32, count: u32): u32 {
   const keys = rootOf(physicalOf(logical)).keys;
-  return keys == 0 ? count : <u32>(<u64>count * keysIn(logical) / keys);
+  return keys == 0 || count == 0 ? count : <u32>(<u64>count * keysIn(logical) / keys);
 }
 
 @inline

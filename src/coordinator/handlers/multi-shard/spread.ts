@@ -38,6 +38,8 @@ type Parts = Environment &
   PersistenceParts &
   SearchParts;
 
+const SHORT_READ_KEYS = 64;
+
 /** Sends the command to every shard. `onWritten` is part of a write that has succeeded, so no snapshot comes between. */
 function askAll(context: CommandContext<Parts>, onWritten?: () => Promise<void>): Promise<InternalResult[]> {
   const { server, command, args } = context;
@@ -130,6 +132,14 @@ function isNull(payload: Buffer): boolean {
 async function byShard(context: CommandContext<Parts>): Promise<Answer> {
   const { server, command } = context;
   const { engine } = server.acceptor;
+  const shard = shardOfShortRead(context);
+  if (shard !== undefined) {
+    // The caller may be in a turn, where no shard may be run.
+    await Promise.resolve();
+    return piecesOf(
+      await server.internal.call(shard, command.id, context.args, { ...optionsOf(context), direct: true }),
+    );
+  }
   const frame = context.frame ?? server.internal.writeFrame(command.id, context.args);
   if (frame === 0) return new Failure(NO_MEMORY);
   const division = await server.slices.run(Division.of(engine, frame, server.ports.length), context);
@@ -139,6 +149,15 @@ async function byShard(context: CommandContext<Parts>): Promise<Answer> {
     division?.end();
     if (context.frame === undefined) engine.exports.giveRoom(frame);
   }
+}
+
+/** The shard that has all keys of a short MGET, such as this node's share of one. That need not wake a thread. */
+function shardOfShortRead(context: CommandContext<Parts>): number | undefined {
+  const { server, command, frame, isLogged } = context;
+  if (frame !== undefined || isLogged === true || command.spec.split !== 'array') return undefined;
+  if (context.args.length > SHORT_READ_KEYS) return undefined;
+  const [first, ...others] = context.args.map((key) => server.internal.shardOf(key));
+  return others.every((shard) => shard === first) ? first : undefined;
 }
 
 async function runDivided(context: CommandContext<Parts>, { shares, keyShards }: Division): Promise<Answer> {
