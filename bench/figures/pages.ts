@@ -20,6 +20,7 @@ export function pagesSection({ sites }: Stored): string {
     title,
     ...(id === 'sites/forwarded' ? ['', ''] : [fullCell(figureOf(sites, id)), ratioCell(figureOf(sites, id, FLOOR))]),
     fullCell(figureOf(sites, `${id}/${PAGE_CLUSTER}`)),
+    id === 'sites/page' ? ratioCell(figureOf(sites, `${id}/${PAGE_CLUSTER}`, FLOOR)) : '',
   ]);
   return introduced(
     `## A page of a site
@@ -27,6 +28,6 @@ export function pagesSection({ sites }: Stored): string {
 A page of WordPress opens a connection, asks for INFO, and sends 60 further requests one at a time. The peer is a single
 server in each column. The three nodes keep one copy in memory, and their CPU times are added
 ([method](methods.md#a-page-of-a-site)).`,
-    tableOf(['CPU time', 'one node', '[the floor](#the-floor)', 'three nodes'], rows),
+    tableOf(['CPU time', 'one node', '[the floor](#the-floor)', 'three nodes', 'their floor'], rows),
   );
 }

@@ -3,7 +3,7 @@ import { startOurs } from '../cluster/storage/contestants.js';
 import { PAGE_CLUSTER, PAGE_ROWS } from '../figures/pages.js';
 import { STORAGE_KINDS } from '../figures/rows.js';
 import { BASELINE, FLOOR, OURS } from '../support/contestants.js';
-import { floorOfReads } from '../support/floor.js';
+import { floorOfReads, startForwardingFloor } from '../support/floor.js';
 import { matchesFilter } from '../support/options.js';
 import { totalCpuSeconds } from '../support/process-stats.js';
 import { Random } from '../support/requests.js';
@@ -131,14 +131,16 @@ export async function measurePages(
   const rows = PAGE_ROWS.filter(({ id }) => matchesFilter(run.options.rows, id));
   if (rows.length === 0) return;
   const floor = floorOfReads({ '*1\r\n$4\r\nINFO': `$${INFO_BYTES}\r\n${'x'.repeat(INFO_BYTES)}\r\n`, '': '+OK\r\n' });
+  const forwardingFloor = await startForwardingFloor();
   const clusters: RunningServer[] = [];
   try {
     for (const [name, main] of Object.entries(builds))
       clusters.push(await startOurs(name, STORAGE_KINDS[0], MEBIBYTES, main));
     await withServers([...commands, floor], async (servers) => {
-      for (const row of rows) await measureRow(run, row, [...servers, ...clusters]);
+      for (const row of rows)
+        await measureRow(run, row, [...servers, ...clusters, ...(row.id === 'sites/page' ? [forwardingFloor] : [])]);
     });
   } finally {
-    await Promise.all(clusters.map((cluster) => cluster.stop()));
+    await Promise.all([forwardingFloor, ...clusters].map((cluster) => cluster.stop()));
   }
 }

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { FLOOR } from './contestants.js';
 import type { Batch } from './drive.js';
 import { encodeRequest, Random } from './requests.js';
-import type { ServerCommand } from './servers.js';
+import { type RunningServer, type ServerCommand, startServer } from './servers.js';
 
 interface Canned {
   readonly request: (random: Random, serial: number) => string[];
@@ -27,6 +27,24 @@ export function floorOfReads(replies: Readonly<Record<string, string>>): ServerC
 function commandOf(kinds: readonly object[]): ServerCommand {
   const file = fileURLToPath(new URL('floor.mjs', import.meta.url));
   return { name: FLOOR, file: process.execPath, args: [file, '{port}', JSON.stringify(kinds)] };
+}
+
+/** Three processes, of which the first forwards two requests in three (forwarding-floor.mjs). */
+export async function startForwardingFloor(): Promise<RunningServer> {
+  const file = fileURLToPath(new URL('forwarding-floor.mjs', import.meta.url));
+  const start = (...others: RunningServer[]): Promise<RunningServer> =>
+    startServer({
+      name: FLOOR,
+      file: process.execPath,
+      args: [file, '{port}', ...others.map(({ port }) => `${port}`)],
+    });
+  const owners = [await start(), await start()];
+  const entry = await start(...owners);
+  const nodes = [entry, ...owners];
+  const stop = async (): Promise<void> => {
+    for (const node of nodes) await node.stop();
+  };
+  return { ...entry, pids: nodes.map(({ pid }) => pid), stop };
 }
 
 /** The same requests, with the replies that the floor gives. The client checks them as it does the real ones. */
