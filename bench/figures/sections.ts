@@ -270,7 +270,7 @@ function storageSection({ storage: run, overlap }: Stored): string {
   return introduced(
     `## A cache on three nodes
 
-Each [kind of storage](operate/three-nodes.md#cache-or-store) has its defaults, and stands against three Redis servers as they
+Each [kind of storage](operate/cluster-start.md#cache-or-store) has its defaults, and stands against three Redis servers as they
 are run for that purpose: without persistence for a cache, and with \`appendfsync everysec\` for a store. The caches are full
 and have the same \`maxmemory\`. The lookups are those of [a real cache](#a-real-cache), at a light load. CPU time is that of
 all three processes. Redis answers a write before a replica has it, and ringshard when two of three copies have it,

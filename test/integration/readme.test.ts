@@ -15,12 +15,16 @@ import { waitFor } from '../support/wait.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
-const PAGES = ['README.md', 'docs/guide/start.md', 'docs/guide/load.md'].map(read).join('\n');
+const PAGES = ['README.md', 'docs/guide/start.md', 'docs/guide/load.md', 'docs/reference/forming-a-cluster.md']
+  .map(read)
+  .join('\n');
 const PORT = /\b(6379|8080|11211|1?70\d\d)\b/g;
 const READY = 'Ready to accept connections';
 
 const ports = new Map<string, number>();
 const onFreePorts = (text: string) => text.replace(PORT, (port) => String(ports.get(port)));
+/** The default peer port, the client port plus 10000, may be taken. */
+const withPeerPorts = (script: string) => script.replace(/--port (\d+)/g, '$& --cluster-port 1$1');
 const shells: { readonly child: ChildProcess; readonly closed: Promise<unknown> }[] = [];
 let folder: string;
 
@@ -41,7 +45,7 @@ function start(script: string, variables: Record<string, string> = {}) {
     npm_config_update_notifier: 'false',
     ...variables,
   };
-  const child = spawn('bash', ['-e', '-c', script], {
+  const child = spawn('bash', ['-e', '-c', `ringshard() { node dist/main.js "$@"; }\n${script}`], {
     cwd: folder,
     env,
     detached: true,
@@ -89,7 +93,8 @@ describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README and the f
     folder = mkdtempSync(join(tmpdir(), 'ringshard-readme-'));
     for (const name of ['dist', 'node_modules']) symlinkSync(join(ROOT, name), join(folder, name));
     copyFileSync(join(ROOT, 'package.json'), join(folder, 'package.json'));
-    for (const port of new Set([...(PAGES.match(PORT) ?? []), '17011', '17012'])) ports.set(port, await freePort());
+    for (const port of new Set([...(PAGES.match(PORT) ?? []), '17011', '17012', '17013', '17021', '17022']))
+      ports.set(port, await freePort());
     const line = /^npm ci && (npm start)/.exec(block('# ringshard'))?.[1] as string;
     const variables = { RINGSHARD_PORT: '6379', RINGSHARD_HTTP_PORT: '8080', RINGSHARD_MEMCACHED_PORT: '11211' };
     await serve(line, JSON.parse(onFreePorts(JSON.stringify(variables))));
@@ -115,14 +120,19 @@ describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README and the f
     expect(await runProgram(block('Or start one yourself', 'js'))).toBe('null\n');
   });
 
-  it.concurrent('starts a cluster of three', async () => {
-    expect(await run(block('## A three-node cluster'))).toMatch(/^OK\n(.*\n)*hello\n(.*\n)*.*leader/m);
+  it.each(['A cache', 'A store'])('%s starts on three nodes with one list', async (kind) => {
+    const title = `## ${kind} on three nodes`;
+    const output = await run(withPeerPorts(block(title)), { RINGSHARD_HTTP_PORT: '0', RINGSHARD_MEMCACHED_PORT: '0' });
+    const shown = block(title, '').replaceAll('"', '').split('\n');
+    expect(output.split('\n')).toEqual(expect.arrayContaining(shown));
+  });
+
+  it.concurrent('starts a group with peers', async () => {
+    expect(await run(block('## A group with `peers`'))).toMatch(/^OK\n(.*\n)*hello\n(.*\n)*.*leader/m);
   });
 
   it.concurrent('grows a cluster', async () => {
-    // The default peer port, the client port plus 10000, may be taken.
-    const script = block('## A cluster that grows').replace(/--port (\d+)/g, '$& --cluster-port 1$1');
-    expect(await run(script)).toMatch(/^OK$/m);
+    expect(await run(withPeerPorts(block('## One node first')))).toMatch(/^OK$/m);
   });
 
   it.concurrent('writes a load report', async () => {

@@ -22,7 +22,7 @@ export class Comparing {
       warn(parts, 'the data of two nodes differs behind the same entry of the log', {
         ...fields,
         action:
-          'find the node that differs from most, stop it, move its directories away and add it again (docs/operate/repair.md)',
+          'find the node that differs from most, stop it, move its directories away and add it again (docs/operate/cluster-recover.md)',
       });
     });
   }

@@ -140,7 +140,7 @@ export class PaxosService {
     }
     if (keys[0] === undefined) return;
     const key = keys[0].slice(0, SHOWN_KEY).replace(/[^!-+\--~]/g, '?');
-    const action = 'see "Nodes differ" in docs/operate/repair.md';
+    const action = 'see "Nodes differ" in docs/reference/leaderless.md';
     const message = 'two nodes have different values for one ballot in the leaderless database';
     this.#parts.noteMismatch(`register=${key},node=${node}`);
     this.#parts.post({ type: 'log', level: 'warning', message, fields: { key, node, keys: keys.length, action } });

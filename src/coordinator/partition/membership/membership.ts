@@ -1,4 +1,4 @@
-/** How nodes come and go, and bins follow them (docs/operate/scaling.md). partition/plan decides; this folder acts. */
+/** How nodes come and go, and bins follow them (docs/reference/partitioning.md). partition/plan decides; this folder acts. */
 import { setTimeout as after } from 'node:timers/promises';
 import { ZONES_LEVEL } from '../../../config/commands/levels.js';
 import { fullDatabasesOf } from '../plan/full-databases.js';

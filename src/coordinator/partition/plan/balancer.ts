@@ -1,5 +1,5 @@
 /**
- * Decides when to move bins, and between which groups (docs/operate/scaling.md). Every leader keeps one up to date, so
+ * Decides when to move bins, and between which groups (docs/internals/partitioning.md). Every leader keeps one up to date, so
  * that any can take over as coordinator.
  */
 import type { GroupId } from '../protocol/map.js';
