@@ -15,9 +15,11 @@ describe.skipIf(!HAS_FRAMEWORKS)('in a project with the package', () => {
   const node = async (...args: string[]) =>
     (await promisify(execFile)(process.execPath, args, { cwd, env, timeout: LIMIT_MS })).stdout;
 
+  const pages = ['docs/guide/caching.md', 'docs/reference/cache-library.md'];
+  const guide = pages.map((page) => readFileSync(pathOf(page), 'utf8')).join('\n');
+
   beforeAll(async () => {
     cwd = makeProject();
-    const guide = readFileSync(pathOf('docs/guide/caching.md'), 'utf8');
     for (const [, text, name] of guide.matchAll(/```js\n(\/\/ (\S+)\n.*?)```/gs))
       writeFileSync(join(cwd, name as string), text as string);
     server = await createServer({ shards: 2 });
@@ -30,7 +32,6 @@ describe.skipIf(!HAS_FRAMEWORKS)('in a project with the package', () => {
 
   it("runs the guide's examples", async () => {
     expect([await node('products.mjs'), await node('keyv.mjs')]).toEqual(['1\n25 2027\n', 'undefined\n']);
-    const guide = readFileSync(pathOf('docs/guide/caching.md'), 'utf8');
     expect(await node('spans.mjs')).toBe(/node spans\.mjs\n(.*?)```/s.exec(guide)?.[1]);
   });
 

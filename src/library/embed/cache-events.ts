@@ -1,4 +1,4 @@
-/** The cache's channels of node:diagnostics_channel. docs/guide/caching.md describes their messages. */
+/** The cache's channels of node:diagnostics_channel. docs/reference/cache-library.md describes their messages. */
 import { type Channel, channel, tracingChannel } from 'node:diagnostics_channel';
 
 /** The message of the tracing channel `ringshard:cache`. Node.js adds `result` or `error`. */

@@ -103,7 +103,7 @@ describe('the package', () => {
 
   it('has its modules where the guide tells Jest 26 to look', () => {
     const [, pattern = '', target = ''] =
-      /moduleNameMapper: \{ '(.*?)': '(.*?)' \}/.exec(read('docs/guide/testing.md')) ?? [];
+      /moduleNameMapper: \{ '(.*?)': '(.*?)' \}/.exec(read('docs/reference/testing.md')) ?? [];
     const { exports } = JSON.parse(read('package.json'));
     for (const name of ['jest', 'ioredis', 'ioredis-mock', 'redis', 'cache'])
       expect(`ringshard/${name}`.replace(new RegExp(pattern), target)).toBe(

@@ -1,5 +1,5 @@
 /**
- * Runs one script on a session, on any thread (docs/guide/scripts.md). The caller begins the session, and commits it
+ * Runs one script on a session, on any thread (docs/reference/scripts.md). The caller begins the session, and commits it
  * after a result or rolls it back after an exception. This module loads the Lua compiler, so the server imports it
  * lazily.
  *
