@@ -1,4 +1,4 @@
-/** The sizes of buffers outside `maxmemory`. docs/operate/memory.md adds them up. */
+/** The sizes of buffers outside `maxmemory`. docs/reference/memory.md adds them up. */
 import type { Machine } from './machine.js';
 
 const MIB = 1024 ** 2;

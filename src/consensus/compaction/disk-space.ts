@@ -1,5 +1,5 @@
 /**
- * Accounts for the disk space of the log and its snapshots (docs/operate/durability.md, "Disk space"). The next
+ * Accounts for the disk space of the log and its snapshots (docs/reference/storage.md, "Disk space"). The next
  * snapshot's size is held in reserve, since only a snapshot makes the log shorter. taking.ts acts on what is found
  * here.
  */

@@ -1,4 +1,4 @@
-/** The rules behind the dashboard's answer to "is it well?". docs/operate/monitoring.md lists them. */
+/** The rules behind the dashboard's answer to "is it well?". docs/reference/monitoring.md lists them. */
 import { evictsAnywhere } from '../../config/index.js';
 import { memoryByDatabase } from '../../coordinator/handlers/info/databases.js';
 import type { InfoParts } from '../../coordinator/handlers/info/index.js';

@@ -361,6 +361,6 @@ function sum<T>(all: readonly T[], of: (each: T) => number): number {
 export function warnOfDuplicates(log: Pick<Logger, 'warning'>, { path, duplicates }: LoadedSnapshot): void {
   if (duplicates === 0) return;
   const message =
-    'Keys were in a file twice: each is there once now, but maybe with an old value (docs/operate/upgrades.md)';
+    'Keys were in a file twice: each is there once now, but maybe with an old value (docs/reference/older-releases.md)';
   log.warning(message, { file: path, keys: duplicates });
 }
