@@ -93,8 +93,7 @@ describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README and the f
     folder = mkdtempSync(join(tmpdir(), 'ringshard-readme-'));
     for (const name of ['dist', 'node_modules']) symlinkSync(join(ROOT, name), join(folder, name));
     copyFileSync(join(ROOT, 'package.json'), join(folder, 'package.json'));
-    for (const port of new Set([...(PAGES.match(PORT) ?? []), '17011', '17012', '17013', '17021', '17022']))
-      ports.set(port, await freePort());
+    for (const port of new Set(withPeerPorts(PAGES).match(PORT))) ports.set(port, await freePort());
     const line = /^npm ci && (npm start)/.exec(block('# ringshard'))?.[1] as string;
     const variables = { RINGSHARD_PORT: '6379', RINGSHARD_HTTP_PORT: '8080', RINGSHARD_MEMCACHED_PORT: '11211' };
     await serve(line, JSON.parse(onFreePorts(JSON.stringify(variables))));
