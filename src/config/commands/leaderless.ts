@@ -1,5 +1,6 @@
 /**
- * The commands that the leaderless database refuses (docs/reference/leaderless.md). Arguments exclude the command's names.
+ * The commands that the leaderless database refuses (docs/reference/leaderless.md). Arguments exclude the command's
+ * names.
  */
 import { latin1 } from './ascii.js';
 import { blocks } from './blocking.js';

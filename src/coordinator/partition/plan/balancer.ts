@@ -1,6 +1,6 @@
 /**
- * Decides when to move bins, and between which groups (docs/internals/partitioning.md). Every leader keeps one up to date, so
- * that any can take over as coordinator.
+ * Decides when to move bins, and between which groups (docs/internals/partitioning.md). Every leader keeps one up to
+ * date, so that any can take over as coordinator.
  */
 import type { GroupId } from '../protocol/map.js';
 import type { BinLoad } from '../protocol/report.js';

@@ -1,6 +1,6 @@
 /**
- * Runs one script on a session, on any thread (docs/reference/scripts.md). The caller begins the session, and commits it
- * after a result or rolls it back after an exception. This module loads the Lua compiler, so the server imports it
+ * Runs one script on a session, on any thread (docs/reference/scripts.md). The caller begins the session, and commits
+ * it after a result or rolls it back after an exception. This module loads the Lua compiler, so the server imports it
  * lazily.
  *
  * Next: calls.ts for each `redis.call`, then session/session.ts.
