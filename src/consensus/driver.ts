@@ -114,8 +114,9 @@ export class Driver {
     this.#settings = settings;
     this.#parts = parts;
     this.#clock = new TickClock(settings.tickMs, parts.monotonic());
-    const { shards, post, raft } = parts;
-    this.#leadership = new Leadership(settings.id, settings.isAlone ? () => {} : post, parts.monotonic);
+    const { raft, log, lane, shards, rerouter, transport, post, wake } = parts;
+    const { monotonic, now, clock, genesis, isRemoved } = parts;
+    this.#leadership = new Leadership(settings.id, settings.isAlone ? () => {} : post, monotonic);
     let requests = 0;
     const nextRequest = () => settings.firstRequest + 2 * requests++;
     const retryMs = RETRY_TICKS * settings.tickMs;
@@ -134,58 +135,79 @@ export class Driver {
       shards,
       post,
       ask: (request) => this.leaderTime.askReadIndex(request),
-      time: parts.clock.now,
+      time: clock.now,
       own: settings.isAlone ? { pending: this.#own.pending, commit: () => raft.commit } : undefined,
       timeoutMs: settings.writeTimeoutMs,
       retryMs,
       nextRequest,
     });
     this.readLease = new LeaseHolder({
-      ...parts,
+      raft,
+      lane,
       ticks: this.#clock,
       nextRequest,
       mayHold: () => this.#mayHold(),
     });
     this.applier = new Applier({
-      ...parts,
-      lock: parts.lane.commitLock,
-      paused: () => parts.post({ type: 'paused' }),
+      shards,
+      rerouter,
+      wake,
+      lock: lane.commitLock,
+      paused: () => post({ type: 'paused' }),
       knownGenesis: () => this.snapshots.jobs.genesis,
       origins: this.origins,
       isOwn: ({ origin, boot }) => origin === settings.id && boot === this.#own.boot,
-      ownApplied: ({ sequence }) => this.#own.applied(sequence, parts.monotonic()),
+      ownApplied: ({ sequence }) => this.#own.applied(sequence, monotonic()),
       local: (next) => {
         // After this snapshot, no start has to run a script.
         if (next.type === 'level' && next.level >= WRITES_LEVEL) this.compaction?.snapshotSoon(next.index);
         post(next);
       },
-      genesis: (index, genesis) => {
+      genesis: (index, first) => {
         this.#proposer.hasGenesis = true;
-        this.snapshots.jobs.genesis = genesis;
-        post({ type: 'genesis', index, genesis });
+        this.snapshots.jobs.genesis = first;
+        post({ type: 'genesis', index, genesis: first });
       },
       isStarting: () => this.#own.boot === 0n,
-      between: () => this.#betweenEntries(parts.monotonic()),
+      between: () => this.#betweenEntries(monotonic()),
       compare: (data) => this.snapshots.compare(data),
       applied: (index) => raft.advance({ type: 'applied', index }),
     });
-    this.#uncommitted = new Uncommitted(parts.lane, parts.monotonic);
-    this.#proposer = new Proposer(settings, { ...parts, applier: this.applier, uncommitted: this.#uncommitted });
+    this.#uncommitted = new Uncommitted(lane, monotonic);
+    this.#proposer = new Proposer(settings, {
+      raft,
+      shards,
+      monotonic,
+      clock,
+      genesis,
+      transport,
+      wake,
+      applier: this.applier,
+      uncommitted: this.#uncommitted,
+    });
     this.leaderTime = new LeaderTime({
-      ...parts,
+      raft,
+      clock,
+      transport,
+      monotonic,
       time: this.#proposer.time,
       uncommitted: this.#uncommitted,
       onSafe: (request, safeMs) => this.reads.noteSafe(request, safeMs),
     });
     this.dryRuns = new DryRuns(settings, {
-      ...parts,
+      transport,
+      post,
+      monotonic,
+      raft,
       proposer: this.#proposer,
       resume: (from, data) => this.takeForwarded(from, data),
       mayAppend: () => this.#mayAppend,
       refusal: (bytes) => (bytes <= this.#entryBytesMax ? undefined : NO_DISK_ROOM),
     });
     this.sequencer = new Sequencer(settings, {
-      ...parts,
+      raft,
+      post,
+      wake,
       proposer: this.#proposer,
       applier: this.applier,
       origins: this.origins,
@@ -193,12 +215,27 @@ export class Driver {
       admits: (from, data) => (from === settings.id ? this.#own.admits(data) : this.forwardLeases.admits(from, data)),
       entryBytesMax: () => this.#entryBytesMax,
     });
-    this.longRuns = new LongRuns({ ...parts, id: settings.id, sequencer: this.sequencer, own: this.#own });
-    this.#tail = parts.tail && new TailLender({ ...parts, tail: parts.tail, applier: this.applier });
-    parts.log.beforeChange = () => this.recallTail();
-    const { log, snapshotDisk: disk, checksum } = parts;
+    this.longRuns = new LongRuns({
+      raft,
+      transport,
+      post,
+      monotonic,
+      id: settings.id,
+      sequencer: this.sequencer,
+      own: this.#own,
+    });
+    this.#tail = parts.tail && new TailLender({ raft, log, shards, now, tail: parts.tail, applier: this.applier });
+    log.beforeChange = () => this.recallTail();
+    const { snapshotDisk: disk, checksum } = parts;
     const snapshotParts: SnapshotParts = {
-      ...parts,
+      raft,
+      log,
+      shards,
+      transport,
+      post,
+      monotonic,
+      now,
+      wake,
       applier: this.applier,
       origins: this.origins,
       isRecovered: () => this.isRecovered,
@@ -217,19 +254,23 @@ export class Driver {
       this.snapshots = this.compaction;
     }
     this.health = new Health(overdueTicks(settings.tickMs, settings.writeTimeoutMs), {
-      ...parts,
+      raft,
+      isRemoved,
       probe: () => raft.readIndex(nextRequest()),
       isRecovered: () => this.isRecovered,
       hasLogFailed: () => this.#outage.isOn,
     });
     this.#outage = new Outage({
-      ...parts,
+      raft,
+      log,
+      post,
+      monotonic,
       id: settings.id,
       over: () => {
         this.health.noteResumed();
         this.#proposer.restart();
         this.#passAgain();
-        parts.wake();
+        wake();
       },
     });
   }

@@ -77,6 +77,7 @@ export class Connection {
   /** Set only while pushes wait for the rest of a reply. */
   #pushes: WaitingPushes | undefined;
   #onDoneHere: (() => void) | undefined;
+  #onIdle: (() => void) | undefined;
 
   // Written by turn/acceptor.ts and turn/framing.ts, as bytes arrive.
 
@@ -196,8 +197,6 @@ export class Connection {
   onRead: (() => void) | undefined;
   /** turn/acceptor.ts: the client may be read from again. */
   onReleased: (() => void) | undefined;
-  /** Set by the module that has stopped the input. Called once, when no request is in flight any more. */
-  onIdle: (() => void) | undefined;
   /**
    * turn/acceptor-requests.ts, or whoever has stopped the input: all requests so far have been proposed. With
    * `isForwarded`, the last waits only for other groups, which a command may also say in a second call.
@@ -281,10 +280,16 @@ export class Connection {
       return;
     }
     this.hold();
-    this.onIdle = () => {
+    this.onceIdle(() => {
       run();
       this.release();
-    };
+    });
+  }
+
+  /** Calls `run` when the requests in flight have ended. Only closing the connection may replace an earlier listener. */
+  onceIdle(run: () => void): void {
+    debugAssert(this.#onIdle === undefined || this.closed, 'one listener waits for an idle connection');
+    this.#onIdle = run;
   }
 
   /** Whether its open exchanges wait only for other groups. */
@@ -336,12 +341,13 @@ export class Connection {
   /** Holds the connection until its units have been proposed, or all its exchanges have ended. */
   awaitProposals(): void {
     this.hold();
-    this.onProposed = this.onIdle = () => {
+    this.onProposed = () => {
       this.onProposed = undefined;
       // Closing has replaced the listener.
-      if (!this.closed) this.onIdle = undefined;
+      if (!this.closed) this.#onIdle = undefined;
       this.release();
     };
+    this.onceIdle(this.onProposed);
   }
 
   /** Stops reading. Requests already read are still answered. */
@@ -499,8 +505,8 @@ export class Connection {
       this.logged === 0 && this.units === 0 && this.dueReplies === 0,
       'an idle connection has nothing in flight',
     );
-    const { onIdle } = this;
-    this.onIdle = undefined;
+    const onIdle = this.#onIdle;
+    this.#onIdle = undefined;
     onIdle?.();
   }
 

@@ -203,7 +203,7 @@ export class AcceptorRequests {
       else run();
     };
     if (connection.exchanges.length === 0) onIdle();
-    else connection.onIdle = onIdle;
+    else connection.onceIdle(onIdle);
   }
 
   #startsUnit(frame: number): boolean {

@@ -147,7 +147,7 @@ export class Acceptor {
   /** Frees the id once no request is in flight. Running commands use it to find the client and its database. */
   #forgetWhenDone(connection: Connection, abandoned?: Promise<unknown>): void {
     if (connection.exchanges.length !== 0 || connection.isInCommand) {
-      connection.onIdle = () => this.#forgetWhenDone(connection, abandoned);
+      connection.onceIdle(() => this.#forgetWhenDone(connection, abandoned));
       return;
     }
     if (connection.waitingFrame !== 0) this.engine.exports.releaseRequest(connection.waitingFrame);

@@ -34,6 +34,8 @@ export class ArrivalOrder {
   #isScheduled = false;
   #hurries = 0;
   #stalledReviews = 0;
+  /** How often the order has been given up for overdue work, for INFO. */
+  suspensions = 0;
   /** Each places now what it would have placed at the end of the turn, if it can. See `admits` for `isUnit`. */
   readonly hurriers = new Set<(isUnit: boolean) => void>();
 
@@ -116,6 +118,7 @@ export class ArrivalOrder {
   review(): void {
     this.#stalledReviews = this.hasWaiting ? this.#stalledReviews + 1 : 0;
     if (this.#stalledReviews < STALLED_REVIEWS_MAX) return;
+    if (!this.isAllPlaced) this.suspensions++;
     for (const work of [...this.#unplaced.keys()]) {
       this.leave(work);
       this.#overdue.add(work);

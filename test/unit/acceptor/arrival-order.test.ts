@@ -83,6 +83,7 @@ describe('while a transaction waits for its shard', () => {
     }
     await new Promise(setImmediate);
     expect(repliesOf(second)).toHaveLength(1);
+    expect(stack.dispatcher.order.suspensions).toBe(1);
     await stack.settle();
     expect(repliesOf(first)[2]).toBe('*1\r\n:1\r\n');
   });

@@ -31,6 +31,7 @@ function fields({ config, dispatcher, ports, recoveries, tls, units, executor, l
     direct_commands: sum(({ direct }) => direct),
     ring_commands: sum(({ commands, direct }) => commands - direct),
     outstanding_requests: dispatcher.awaited.count,
+    order_suspensions: dispatcher.order.suspensions,
     // Transactions and scripts (docs/internals/transactions.md).
     unit_loans: units.rounds,
     kept_shards: ports.filter(({ isLongLocked }) => isLongLocked).length,

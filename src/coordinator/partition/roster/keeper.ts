@@ -2,6 +2,7 @@
  * Keeps a node in a roster. In each round it sends its report to the other nodes, whose replies renew its lease. It also
  * founds a cluster, proposes the next roster (plan.ts), and gives up one that has lost its majority.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { majorityOf } from '../../../base/majority.js';
 import { type HostPort, hostPortText } from '../../../rings/messages/client-address.js';
 import { LEASE_ROUNDS } from '../../../rings/messages/trouble.js';
@@ -33,6 +34,8 @@ const MEMBERS_MAX = 4096;
 const FOUNDER_ROUNDS = 8;
 
 type Ending = 'expelled' | 'majority lost' | 'no group';
+/** What a node may have to do: found a cluster, leave its own, or propose this next roster. */
+type Step = 'found' | Ending | Roster;
 
 export type KeeperEvent =
   | { readonly type: 'changed'; readonly roster: Roster; readonly before: Roster | undefined }
@@ -84,7 +87,7 @@ export class Keeper {
   #isStopping = false;
   #hasLeftKeys = false;
   /** The step that is due, and for how many rounds it has been. */
-  #due = { step: '', rounds: 0 };
+  #due: { readonly step: Step; readonly rounds: number } | undefined;
   #isProposing = false;
   #ballot = 0;
 
@@ -255,7 +258,7 @@ export class Keeper {
     this.incarnation.end();
     this.incarnation = this.#newIncarnation();
     this.#hasHadGroup = false;
-    this.#due = { step: '', rounds: 0 };
+    this.#due = undefined;
     if (!this.#isDrained && !this.#isStopping) this.#ports.notify({ type });
   }
 
@@ -290,10 +293,10 @@ export class Keeper {
   }
 
   /** Whether `step` has been due for more than so many rounds in a row. Call once per round. */
-  #isDue(step: unknown, rounds: number): boolean {
-    const text = JSON.stringify(step ?? null);
-    this.#due = { step: text, rounds: text === this.#due.step ? this.#due.rounds + 1 : 1 };
-    return step !== undefined && this.#due.rounds > rounds;
+  #isDue(step: Step | undefined, rounds: number): boolean {
+    const before = isDeepStrictEqual(step, this.#due?.step) ? (this.#due?.rounds ?? 0) : 0;
+    this.#due = step && { step, rounds: before + 1 };
+    return step !== undefined && before + 1 > rounds;
   }
 
   get #patienceRounds(): number {
@@ -329,7 +332,7 @@ export class Keeper {
       this.#leave('majority lost');
     } else if (picture.up.length < quorum) {
       const isOutnumbered = contacts.reports.length + 1 >= majorityOf(this.nodes);
-      if (this.#isDue(isOutnumbered ? 'leave' : undefined, this.#patienceRounds)) this.#leave('majority lost');
+      if (this.#isDue(isOutnumbered ? 'majority lost' : undefined, this.#patienceRounds)) this.#leave('majority lost');
     } else if (hasNoGroup(picture)) {
       if (this.#isDue('no group', LEASE_ROUNDS)) this.#leave('no group');
     } else {
@@ -373,7 +376,7 @@ export class Keeper {
     const next = latest?.next ?? wanted;
     const votes = promises && (await this.#poll(incarnation, roster, { ballot, next }, quorum));
     this.#isProposing = false;
-    this.#due = { step: '', rounds: 0 };
+    this.#due = undefined;
     if (votes !== undefined) this.#learn(next);
   }
 
