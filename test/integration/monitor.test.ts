@@ -141,10 +141,10 @@ it('shows memcached, HTTP and embedded clients', async () => {
   const packets = await RawClient.open(memcachedPort);
   for (const client of [monitor, text, packets]) servers.later(() => client.close());
   await monitor.call('MONITOR');
-  await text.ask('add a 0 0 1\r\n7\r\ndecr a 2\r\ntouch a 900\r\nversion\r\nget x y\r\nmd x\r\nverbosity 1\r\n', 7);
+  await text.ask('add a 0 600 1\r\n7\r\ndecr a 2\r\ntouch a 900\r\nversion\r\nget x y\r\nmd x\r\nverbosity 1\r\n', 7);
   packets.send(binary(4, { key: 'a' }));
   expect(await shown(monitor, 8)).toEqual([
-    ...['add a 7', 'decr a 2', 'touch a 900', 'get x', 'get y'].map(quoted),
+    ...['add a 7 EX 600', 'decr a 2', 'touch a 900', 'get x', 'get y'].map(quoted),
     '"md" "x" ""',
     ...['verbosity 1', 'delete a'].map(quoted),
   ]);

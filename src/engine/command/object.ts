@@ -12,7 +12,7 @@ import { array, integer, nil, text } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argc, clock, firstArg, nextArg } from "./context";
 import { error, syntaxError } from "./errors";
-import { inspectKey } from "./key";
+import { findKey, inspectKey } from "./key";
 
 /** Average index bytes per item: a 64-byte bucket holds about 8 items. */
 const INDEX_SHARE: u32 = 8;
@@ -48,7 +48,7 @@ export function objectFreq(): void {
 
 export function memoryUsage(): void {
   if (!readSamples()) return;
-  const item = inspectKey();
+  const item = findKey();
   if (item == 0) {
     nil();
     return;

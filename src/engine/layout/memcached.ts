@@ -77,3 +77,5 @@ export const MODE_CAS: u32 = 5;
 
 /** Longest key. */
 export const MC_KEY_MAX: u32 = 250;
+/** In seconds. A larger expiry is a Unix time. */
+export const MC_RELATIVE_MAX: u32 = 30 * 24 * 3600;

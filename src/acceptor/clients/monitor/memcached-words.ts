@@ -1,6 +1,15 @@
 /** Names a memcached request (engine/layout/memcached.ts) as the text protocol does, also if it came in binary. */
 import type { Command } from '../../../config/commands/table.js';
-import { MC_BITS, MC_DELTA, MC_DOWN, MC_MODE, MC_TIME } from '../../../engine/layout/memcached.js';
+import {
+  MC_BITS,
+  MC_DELTA,
+  MC_DOWN,
+  MC_MODE,
+  MC_RELATIVE_MAX,
+  MC_TIME,
+  MODE_APPEND,
+  MODE_PREPEND,
+} from '../../../engine/layout/memcached.js';
 
 /** By MODE_... */
 const STORES = ['set', 'add', 'replace', 'append', 'prepend', 'cas'];
@@ -31,4 +40,15 @@ export function memcachedWords(
   if (verb !== 'delta') return undefined;
   const isDown = (view.getUint32(MC_BITS, true) & MC_DOWN) !== 0;
   return [isDown ? 'decr' : 'incr', key, String(view.getBigUint64(MC_DELTA, true))];
+}
+
+/** The words after the value of a storage command, as options of Redis's SET: what a replay cannot tell from its name. */
+export function memcachedOptions({ name }: Command, options: Uint8Array): readonly string[] {
+  if (!name.endsWith('|store') || name.startsWith('mc|meta|')) return [];
+  const view = new DataView(options.buffer, options.byteOffset, options.byteLength);
+  const mode = view.getUint32(MC_MODE, true);
+  const time = view.getInt32(MC_TIME, true);
+  if (mode === MODE_APPEND || mode === MODE_PREPEND) return ['XX'];
+  if (time === 0) return [];
+  return time < 0 ? ['EXAT', '1'] : [time > MC_RELATIVE_MAX ? 'EXAT' : 'EX', String(time)];
 }

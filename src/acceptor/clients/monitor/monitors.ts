@@ -15,7 +15,7 @@ import type { Acceptor } from '../../turn/acceptor.js';
 import type { Client } from '../client.js';
 import type { Clients } from '../clients.js';
 import { lineHead, MonitorLines } from './lines.js';
-import { MEMCACHED_HEAD, memcachedWords } from './memcached-words.js';
+import { MEMCACHED_HEAD, memcachedOptions, memcachedWords } from './memcached-words.js';
 
 /** Each command's name as it was last spelled. */
 const NAMES = new Map<Command, { readonly spelling: number; readonly words: readonly Buffer[] }>();
@@ -119,8 +119,9 @@ export class Monitors {
 
   /** Shows a memcached request on a key. */
   showMemcached(connection: Connection, command: Command, [key, options, ...rest]: readonly Uint8Array[]): void {
-    const words = key && options && memcachedWords(command, key, options);
-    if (words !== undefined) this.showWords(connection, [...words, ...rest]);
+    if (key === undefined || options === undefined) return;
+    const words = memcachedWords(command, key, options);
+    if (words !== undefined) this.showWords(connection, [...words, ...rest, ...memcachedOptions(command, options)]);
   }
 
   #showMemcachedFrame(connection: Connection, command: Command, frame: number): void {
@@ -133,7 +134,8 @@ export class Monitors {
     if (words === undefined) return;
     this.#begin(connection);
     this.#add(words);
-    this.#end(addArguments(this.#lines, engine, frame, MEMCACHED_HEAD));
+    const missing = addArguments(this.#lines, engine, frame, MEMCACHED_HEAD);
+    this.#end(missing + this.#add(memcachedOptions(command, cursor.peek())));
   }
 
   #begin(connection: Connection): void {

@@ -8,6 +8,7 @@ import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import { TIMER_MAX_MS } from '../../../base/timer.js';
 import { type Command, commandById, commandId } from '../../../config/commands/table.js';
 import { PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
+import { MC_RELATIVE_MAX } from '../../../engine/layout/memcached.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { countKeys, flushKeys } from '../../partition/everywhere/keyspace.js';
 import { binsOfDatabase } from '../../partition/protocol/map.js';
@@ -20,8 +21,6 @@ type Parts = Environment & RequestParts & SchedulingParts & ClusterParts & Persi
 const FLUSHDB = commandById(commandId('flushdb')) as Command;
 const DATABASE = 0;
 const SCOPE = { database: DATABASE, bins: binsOfDatabase(DATABASE) };
-/** Larger values are Unix timestamps. */
-const RELATIVE_MAX_SECONDS = 30 * 24 * 3600;
 
 export class Flusher {
   readonly #server: Parts;
@@ -53,7 +52,7 @@ export class Flusher {
     this.cancel();
     if (seconds <= 0) return this.#empty();
     const ms = seconds * 1000;
-    this.#due = waitTime() + (seconds > RELATIVE_MAX_SECONDS ? ms - toWallClock(now()) : ms);
+    this.#due = waitTime() + (seconds > MC_RELATIVE_MAX ? ms - toWallClock(now()) : ms);
     this.#wait();
     return undefined;
   }
