@@ -86,7 +86,10 @@ export const GATE = [
   ...filesIn('unit/engine', 'eviction-recent hash/compression'),
   // The features of one server
   ...filesIn('integration', 'blocking json search/modes functions/stored units/long-scripts memory-limit miss-curve'),
-  ...filesIn('integration', 'long-reads io-threads unix-socket tls/redis memcached/real chat/chat load/trace'),
+  ...filesIn(
+    'integration',
+    'long-reads io-threads unix-socket tls/redis memcached/real chat/chat load/trace load/recording',
+  ),
   ...filesIn('integration/snapshots', 'backup follow'),
   ...filesIn('browser', 'history'),
   // The package, the manual's examples, other runtimes, and other people's libraries

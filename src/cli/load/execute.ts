@@ -17,9 +17,9 @@ import {
 } from './report/index.js';
 import { DocumentError, parseDocument } from './result/document.js';
 import type { LoadResult, Subject } from './result/result.js';
-import { identify } from './run/identify.js';
+import { identify, usageOf } from './run/identify.js';
 import { runPlan } from './run/run.js';
-import { compareText, finalText, hasColors, headline, LiveView } from './show/index.js';
+import { compareText, finalText, hasColors, headline, LiveView, traceWarnings } from './show/index.js';
 import { runSweep } from './sweep/sweep.js';
 import { stepLine, sweepText } from './sweep/text.js';
 import { TraceFile } from './trace/file.js';
@@ -68,7 +68,10 @@ async function subjectOf({ plan, command }: Request<'run' | 'sweep'>, signal: Ab
 async function replay(request: Request<'run'>, trace: TraceOption): Promise<number> {
   const file = new TraceFile(trace.file);
   try {
-    return await run({ ...request, plan: trace.planFor(await file.readFormat()) }, file);
+    const format = await file.readFormat();
+    const plan = trace.planFor(format);
+    await file.sortIfShort(format);
+    return await run({ ...request, plan }, file);
   } finally {
     file.close();
   }
@@ -82,14 +85,18 @@ async function run(request: Request<'run'>, file?: TraceFile): Promise<number> {
   const { result, intervals } = await interruptible(async (signal) => {
     try {
       const subject = await subjectOf(request, signal);
+      const before = file && (await usageOf(plan.target, signal));
       const outcome = await runPlan(plan, { signal, ...(view === undefined ? {} : { onProgress: view.show }) }, file);
-      return { ...outcome, result: { ...outcome.result, ...subject } };
+      const after = before && (await usageOf(plan.target, signal));
+      const usage = after && { usage: { ...after, cpuSeconds: after.cpuSeconds - before.cpuSeconds } };
+      return { ...outcome, result: { ...outcome.result, ...subject, ...usage } };
     } finally {
       view?.stop();
     }
   });
   const colors = hasColors(process.stdout);
   process.stdout.write(output.quiet ? `${headline(result)}\n` : finalText(result, { colors }));
+  if (output.quiet) for (const line of traceWarnings(result)) process.stderr.write(`${line}\n`);
   if (baseline !== undefined && !output.quiet) process.stdout.write(`\n${compareText(baseline, result, { colors })}`);
   writeJson(output, result);
   if (output.hlog !== undefined) writeReport(output.hlog, histogramLog(intervals, result.startedAt));

@@ -2,7 +2,7 @@
 import { UsageError } from '../../shared/usage-error.js';
 import { MAX_TRACE_CONNECTIONS } from '../plan/limits.js';
 import type { Load, Plan } from '../plan/plan.js';
-import { TRACE_OPERATIONS, type TraceFormat, traceName } from '../plan/trace.js';
+import { hasTimes, TRACE_OPERATIONS, type TraceFormat, traceName } from '../plan/trace.js';
 import type { GivenOption } from './command-line.js';
 import { pipelineOf } from './load-of.js';
 import { TRACE } from './table/trace.js';
@@ -88,8 +88,7 @@ function checkFormat(name: string, format: TraceFormat, { target }: Plan, values
 }
 
 function speedOf(name: string, format: TraceFormat, { speed, pacing }: RunValues): number | undefined {
-  const hasTimes = format.kind === 'monitor' || format.columns.time >= 0;
-  if (hasTimes && speed !== 'max') return speed ?? 1;
+  if (hasTimes(format) && speed !== 'max') return speed ?? 1;
   if (typeof speed === 'number') throw new UsageError(`${name} has no time column: leave out --speed`);
   if (pacing !== undefined) throw new UsageError('--pacing is for a replay at the recorded pace, or a multiple of it');
   return undefined;

@@ -1,7 +1,7 @@
 /** The part of a plan that describes the replay of a recorded trace. */
 import type { Operation } from './workload.js';
 
-export type Column = 'time' | 'key' | 'size' | 'operation' | 'ttl';
+export type Column = 'time' | 'key' | 'size' | 'operation' | 'ttl' | 'count';
 
 export interface CsvFormat {
   readonly kind: 'csv';
@@ -16,6 +16,10 @@ export interface CsvFormat {
   /** Units per second. */
   readonly timeUnit: number;
   readonly ttlUnit: number;
+  /** A larger TTL, in seconds, is a Unix time. */
+  readonly ttlMax: number;
+  /** The key's size follows the key, which may then have separators without quotes. */
+  readonly hasKeySize: boolean;
 }
 
 export type TraceFormat = (CsvFormat | { readonly kind: 'monitor' }) & {
@@ -46,4 +50,8 @@ export const TRACE_OPERATIONS: readonly Operation[] = [
 
 export function traceName(file: string): string {
   return file === '-' ? 'standard input' : file;
+}
+
+export function hasTimes(format: TraceFormat): boolean {
+  return format.kind === 'monitor' || format.columns.time >= 0;
 }

@@ -7,7 +7,7 @@
  * so, those behind it go back into the lane, and are sent again after its fill.
  */
 import { Fifo } from '../../../base/fifo.js';
-import type { TraceRequest } from '../trace/request.js';
+import { isLookup, type TraceRequest } from '../trace/request.js';
 
 export const NO_LINK = -1;
 
@@ -72,7 +72,7 @@ export class KeyOrder<J extends Ordered<J>> {
 
   finish(job: J): void {
     for (const lane of job.lanes) {
-      if (job.request.action === 'get' && !lane.isHeld) lane.isSettled = true;
+      if (isLookup(job.request.action) && !lane.isHeld) lane.isSettled = true;
       this.#leave(lane);
     }
   }
@@ -89,7 +89,7 @@ export class KeyOrder<J extends Ordered<J>> {
   #admit(lane: Lane<J>, job: J): void {
     const { action, keys } = job.request;
     lane.running++;
-    if (action === 'get') {
+    if (isLookup(action)) {
       lane.admits = lane.isSettled ? 'reads' : 'none';
     } else {
       lane.admits = keys.length === 1 ? 'all' : 'none';
@@ -102,5 +102,5 @@ export class KeyOrder<J extends Ordered<J>> {
 function mayJoin<J extends Ordered<J>>({ running, isHeld, admits }: Lane<J>, { request }: J): boolean {
   if (running === 0) return true;
   if (isHeld || request.keys.length > 1) return false;
-  return admits === 'all' || (admits === 'reads' && request.action === 'get');
+  return admits === 'all' || (admits === 'reads' && isLookup(request.action));
 }

@@ -2,15 +2,18 @@
  * Plays the application's part in a replay. The server under test misses other reads than the recorded one did, so
  * fills have to be added, and recorded ones left out. Call it in each key's order.
  */
+import { isWord } from '../../../config/commands/find-keys.js';
 import type { Expiry } from '../plan/workload.js';
 import { ANY_SIZE, type TraceRequest, UNKNOWN_SIZE } from '../trace/request.js';
 import { Field, History, hashOf } from './history.js';
 
 /** A write counts as the fill of a read if it follows within this many recorded seconds. */
 const FILL_SECONDS = 10;
+/** Another kind of read belongs to a miss if it follows this soon, as PTTL follows GET, and CACHE.LEASE follows CACHE.GET. */
+const SAME_LOOKUP_SECONDS = 0.25;
 
 /** Values of `Field.read`. */
-const [NO_READ, HIT, MISSED, MISSED_MEASURED] = [0, 1, 2, 3];
+const [NO_READ, HIT, MISSED, MISSED_MEASURED, FILLED] = [0, 1, 2, 3, 4];
 
 /** What to store. */
 export interface Value {
@@ -55,13 +58,46 @@ export class LookAside {
     const size =
       request.size === UNKNOWN_SIZE ? this.#sizeOfUnknown(request, hash, entry) : this.#sizeOf(request, hash);
     if (size === UNKNOWN_SIZE) {
-      if (isMeasured) this.unsizedMisses++;
-      this.#noteRead(request, hash, isMeasured ? MISSED_MEASURED : MISSED);
+      this.#noteUnsized(request, hash, isMeasured);
       return undefined;
     }
     const ttl = request.ttl || history.get(entry, Field.ttl) || this.#usualTtl(hash);
-    this.#noteRead(request, hash, NO_READ);
+    this.#noteRead(request, hash, request.words === undefined ? NO_READ : FILLED);
     return { size, ttl, hash };
+  }
+
+  /** For a read that is never filled. Returns whether it counts as a hit. */
+  onRead(request: TraceRequest, exists: boolean, isMeasured: boolean): boolean {
+    const hash = hashOfFirst(request);
+    const entry = this.#history.find(hash);
+    const before = this.#lastRead(entry, request.time, SAME_LOOKUP_SECONDS);
+    if (exists) this.#history.set(entry, Field.read, NO_READ);
+    else if (before === NO_READ) this.#noteUnsized(request, hash, isMeasured);
+    // The application would have sent this read before the fill.
+    return exists && before !== FILLED;
+  }
+
+  /** A write has replied with nil. With XX it has found no key, so there is no value to fill with. */
+  onNotStored(request: TraceRequest): void {
+    if (request.words?.some((word, at) => at > 2 && isWord(word, 'xx')))
+      this.#history.forget(this.#history.find(hashOfFirst(request)));
+  }
+
+  #lastRead(entry: number, time: number, withinSeconds: number): number {
+    const history = this.#history;
+    return time - history.get(entry, Field.readAt) <= withinSeconds ? history.get(entry, Field.read) : NO_READ;
+  }
+
+  #noteUnsized(request: TraceRequest, hash: number, isMeasured: boolean): void {
+    if (isMeasured) this.unsizedMisses++;
+    this.#noteRead(request, hash, isMeasured ? MISSED_MEASURED : MISSED);
+  }
+
+  /** A write after a miss is its fill. The size of anything but a plain string is that of the command's arguments. */
+  #noteWrite(entry: number, { time, words = [] }: TraceRequest, size: number): void {
+    if (this.#lastRead(entry, time, FILL_SECONDS) !== MISSED_MEASURED) return;
+    this.unsizedMisses--;
+    this.#options.onMissedBytes(size >= 0 ? size : words.slice(2).reduce((sum, { length }) => sum + length, 0));
   }
 
   /** Call before any request but a read is sent. Returns undefined for a recorded fill that is not needed. */
@@ -72,21 +108,19 @@ export class LookAside {
     const value = { size: this.#sizeOf(request, hash), ttl: request.ttl || this.#usualTtl(hash), hash };
     if (action === 'set' || action === 'add' || action === 'replace') {
       const entry = history.enter(hash);
-      const read = time - history.get(entry, Field.readAt) <= FILL_SECONDS ? history.get(entry, Field.read) : NO_READ;
+      const read = this.#lastRead(entry, time, FILL_SECONDS);
+      this.#noteWrite(entry, request, value.size);
       history.set(entry, Field.read, NO_READ);
       history.set(entry, Field.size, Math.max(0, value.size + 1));
       this.#noteTtl(entry, request);
       if (read === HIT && action !== 'replace') return undefined;
-      if (read === MISSED_MEASURED && value.size >= 0) {
-        this.unsizedMisses--;
-        this.#options.onMissedBytes(value.size);
-      }
     } else if (action === 'expire') {
       this.#noteTtl(history.find(hash), request);
     } else if (request.words === undefined) {
       // In CSV each read has its own size, but needs the TTL.
       history.set(history.find(hash), Field.read, NO_READ);
-    } else if (action !== 'inspect') {
+    } else if (action === 'change' || action === 'delete') {
+      if (action === 'change') this.#noteWrite(history.find(hash), request, UNKNOWN_SIZE);
       for (const key of keys) history.forget(history.find(hashOf(key, database)));
     }
     return value;

@@ -46,6 +46,7 @@ export class Replay {
    */
   #roomSince = 0;
   #isAborted = false;
+  #isAfterInvalidation = false;
 
   constructor(engine: LoadEngine, pool: Links, plan: Plan, trace: Trace, askForPart: () => void) {
     this.#engine = engine;
@@ -94,7 +95,9 @@ export class Replay {
   }
 
   #hasRoom(): boolean {
-    return this.#sender.outstanding < this.#inFlightLimit && this.#sender.weight < IN_FLIGHT_BYTES_MAX;
+    // An invalidation may reach any key, so it runs alone.
+    const isAlone = this.#isAfterInvalidation || this.#reader.peek()?.action === 'invalidate';
+    return this.#sender.outstanding < (isAlone ? 1 : this.#inFlightLimit) && this.#sender.weight < IN_FLIGHT_BYTES_MAX;
   }
 
   #startNext(now: number): boolean {
@@ -117,6 +120,7 @@ export class Replay {
     }
     if (due >= from) this.#left--;
     this.started++;
+    this.#isAfterInvalidation = request.action === 'invalidate';
     this.#reader.take();
     this.#sender.add(request, isPaced ? due : undefined, isMeasured);
     return true;
@@ -133,8 +137,8 @@ export class Replay {
     this.#stage = { ...this.#stage, to: Number.NEGATIVE_INFINITY };
   }
 
-  skip(reason: string): void {
-    this.#reader.skip(reason);
+  skip(reason: string, matters?: boolean): void {
+    this.#reader.skip(reason, matters);
   }
 
   /** Starts no more requests, and fails the run. The first reason counts. */
@@ -144,11 +148,12 @@ export class Replay {
   }
 
   summary(): ReplaySummary {
-    const { lines, skipped, failure, isDone } = this.#reader;
+    const { lines, omissions, paddedBytes, failure, isDone } = this.#reader;
     return {
       lines,
-      skipped: Object.fromEntries([...skipped].sort(([, a], [, b]) => b - a)),
+      skipped: Object.fromEntries([...omissions.skipped].sort(([, a], [, b]) => b - a)),
       unsizedMisses: this.#sender.unsizedMisses,
+      warnings: omissions.warnings(paddedBytes),
       // A line that was only read ahead does not fail a run that ends before it.
       failure: isDone && (this.#isAborted || this.#left > 0) ? failure : undefined,
     };

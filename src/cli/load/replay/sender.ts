@@ -11,16 +11,27 @@ import {
 import { MAX_LINE_BYTES } from '../plan/limits.js';
 import type { Plan } from '../plan/plan.js';
 import type { Trace } from '../plan/trace.js';
-import { type Action, TraceError, type TraceRequest } from '../trace/request.js';
+import { type Action, isLookup, TraceError, type TraceRequest } from '../trace/request.js';
 import type { LoadEngine, RequestSource } from '../worker/load-engine.js';
 import { type Encoded, type Encoder, encodeCommand, encoderOf } from './encode.js';
 import { KeyOrder, type Lane, NO_LINK, type Ordered } from './key-order.js';
 import { LookAside, type Value } from './look-aside.js';
+import { RecordedValues } from './recorded-values.js';
 import { type Links, Routes } from './routes.js';
 
 /** Indexes into TRACE_OPERATIONS. */
 const [GET, SET, DELETE, OTHER] = [0, 1, 2, 3];
-const ROWS: { readonly [A in Action]?: number } = { get: GET, set: SET, add: SET, replace: SET, delete: DELETE };
+const ROWS: { readonly [A in Action]?: number } = {
+  get: GET,
+  read: GET,
+  set: SET,
+  add: SET,
+  replace: SET,
+  delete: DELETE,
+};
+
+/** The reply for a missing key has at most this much: the cursor of a scan. */
+const EMPTY_BYTES = 1;
 
 const NO_VALUE: Value = { size: 0, ttl: 0, hash: 0 };
 
@@ -32,6 +43,7 @@ interface Job extends Ordered<Job> {
   /** Set when it first starts. A read's is replaced by its fill. */
   encoded: Encoded | undefined;
   hash: number;
+  /** It has missed, and `encoded` is its second request. */
   isFilling: boolean;
   /** It has been written before. */
   isCounted: boolean;
@@ -41,7 +53,7 @@ interface Job extends Ordered<Job> {
 
 export interface SenderOwner {
   /** A request is not sent. */
-  skip(reason: string): void;
+  skip(reason: string, matters?: boolean): void;
   /** The replay cannot go on. */
   abort(failure: string): void;
 }
@@ -56,6 +68,7 @@ export class Sender implements RequestSource {
   readonly #order = new KeyOrder<Job>();
   readonly #routes: Routes<Job>;
   readonly #lookAside: LookAside;
+  readonly #recorded = new RecordedValues();
   readonly #encode: Encoder;
   /** The requests that the engine has, by their id. */
   readonly #given: (Job | undefined)[] = [];
@@ -123,9 +136,11 @@ export class Sender implements RequestSource {
   /** Returns false if the request is not to be sent. */
   #prepare(job: Job): boolean {
     const { request } = job;
-    const value = request.action === 'get' ? NO_VALUE : this.#lookAside.onOther(request);
+    if (request.size > 0 && this.#plan.workload.files === undefined)
+      this.#recorded.add(request.words?.findLast(({ length }) => length === request.size) ?? '');
+    const value = isLookup(request.action) ? NO_VALUE : this.#lookAside.onOther(request);
     if (value !== undefined) return this.#setEncoded(job, request.action, value, request.words);
-    this.#owner.skip('fills after a read that hit');
+    this.#owner.skip('fills after a read that hit', false);
     return false;
   }
 
@@ -175,7 +190,8 @@ export class Sender implements RequestSource {
     const { head, size, tail } = job.encoded as Encoded;
     job.isCounted = true;
     const valueAt = at + bytes.write(job.prefix + head, at, job.prefix.length + head.length, 'latin1');
-    if (size > 0) exports.writeFiller(valueAt, size, job.hash >>> 0);
+    if (size > 0 && !this.#recorded.write(bytes, valueAt, size, job.hash))
+      exports.writeFiller(valueAt, size, job.hash >>> 0);
     return valueAt + size + (tail === '' ? 0 : bytes.write(tail, valueAt + size, tail.length, 'latin1'));
   }
 
@@ -183,28 +199,46 @@ export class Sender implements RequestSource {
     const job = this.#given[id] as Job;
     this.#given[id] = undefined;
     this.#freeIds.push(id);
-    const isRead = job.request.action === 'get' && !job.isFilling;
-    if (outcome === OUTCOME_RETURNED || (isRead && outcome === OUTCOME_MISS && job.lanes[0]?.isHeld)) {
+    const { action, returnsOld } = job.request;
+    const isFirstReply = isLookup(action) && !job.isFilling;
+    const isEmpty =
+      outcome === OUTCOME_MISS || (action === 'read' && outcome === OUTCOME_DONE && valueBytes <= EMPTY_BYTES);
+    if (outcome === OUTCOME_RETURNED || (isFirstReply && isEmpty && job.lanes[0]?.isHeld)) {
       this.#retry(job);
       return false;
     }
-    if (isRead && outcome === OUTCOME_MISS && this.#onMiss(job)) return false;
-    if (isRead && outcome === OUTCOME_DONE) {
-      this.#lookAside.onHit(job.request);
-      if (job.isMeasured) this.#countRead(COUNT_HITS, COUNT_HIT_BYTES, valueBytes);
+    if (isFirstReply && isEmpty && this.#onEmpty(job)) {
+      job.isFilling = true;
+      this.#order.fill(job);
+      return false;
     }
+    if (action === 'set' && isEmpty) this.#lookAside.onNotStored(job.request);
+    if (action === 'read' || returnsOld === true || (isFirstReply && !isEmpty))
+      this.#countLookup(job, outcome, job.isFilling ? 0 : valueBytes);
     this.#finish(job);
     return true;
   }
 
-  /** Returns whether a fill follows. */
-  #onMiss(job: Job): boolean {
+  /** Counts a lookup that needs no fill. */
+  #countLookup({ request, isMeasured }: Job, outcome: number, bytes: number): void {
+    if (outcome !== OUTCOME_DONE && outcome !== OUTCOME_MISS) return;
+    let isHit = outcome === OUTCOME_DONE;
+    if (request.action === 'get') this.#lookAside.onHit(request);
+    if (request.action === 'read') isHit = this.#lookAside.onRead(request, isHit, isMeasured);
+    if (!isMeasured) return;
+    if (isHit) this.#countRead(COUNT_HITS, COUNT_HIT_BYTES, bytes);
+    else this.#count(COUNT_MISSES, 1);
+  }
+
+  /** Returns whether another request follows: a fill, or the question whether the key exists. */
+  #onEmpty(job: Job): boolean {
+    const { action, keys, words } = job.request;
+    // An empty reply may only lack a field. Unlike EXISTS, this command counts as no lookup at the server.
+    if (action === 'read')
+      return words?.[0] !== 'GET' && this.#setEncoded(job, action, NO_VALUE, ['MEMORY', 'USAGE', keys[0] as string]);
     const value = this.#lookAside.onMiss(job.request, job.isMeasured);
     if (job.isMeasured) this.#countRead(COUNT_MISSES, COUNT_MISSED_BYTES, value?.size ?? 0);
-    if (value === undefined || !this.#setEncoded(job, 'set', value)) return false;
-    job.isFilling = true;
-    this.#order.fill(job);
-    return true;
+    return value !== undefined && this.#setEncoded(job, 'set', value);
   }
 
   #retry(job: Job): void {

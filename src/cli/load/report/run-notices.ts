@@ -39,6 +39,7 @@ export function runNotices(result: LoadResult): Notice[] {
       missed.map((objective) => `${objective.text}: measured ${measuredText(objective, totals)}`),
     );
   }
+  if (result.trace?.warnings?.length) warn('The replay differs from the recording', result.trace.warnings);
   if (generator.valid && generator.warnings.length > 0) warn('The generator gives a warning', generator.warnings);
   const unsteady = unsteadiness(result);
   if (unsteady.length > 0)

@@ -36,7 +36,7 @@ ${commandBox(result)}${notices(runNotices(result))}${tiles(summaryTiles(result))
 <h2>Charts</h2>${figures(charts)}
 <h2>Latency</h2>${latencyTable(result)}
 <h2>Operations</h2>${countsTable(result)}
-${result.trace && html`<h2>Trace</h2>${pairsTable('Trace', tracePairs(result.trace))}`}${errorsSection(result)}${datagramsSection(result)}${verificationSection(result)}
+${result.trace && html`<h2>Trace</h2>${pairsTable('Trace', tracePairs(result.trace, result.usage))}`}${errorsSection(result)}${datagramsSection(result)}${verificationSection(result)}
 <div class="columns"><section><h2>Settings</h2>${pairsTable('Settings', settingsPairs(settings))}</section>
 <section><h2>Machine of the generator</h2>${pairsTable('Machine', machinePairs(machine))}
 <h2>Generator</h2>${pairsTable('Generator', [...generatorPairs(result), ['trusted', generator.valid ? 'yes' : 'no']])}</section></div>`,

@@ -2,7 +2,7 @@
 import { missedBytesShare, missShare } from './misses.js';
 import { changeOf, SECONDS_MIN } from './noise.js';
 import { errorShare } from './objectives.js';
-import type { Latency, LoadResult, SeriesPoint, Settings } from './result.js';
+import type { Latency, LoadResult, SeriesPoint, ServerUsage, Settings } from './result.js';
 import { unsteadiness } from './steadiness.js';
 
 /** `uneven`: the whole runs differ by far, but most of their seconds do not. */
@@ -13,7 +13,7 @@ const LARGE_FACTOR = 2;
 
 export interface Difference {
   readonly name: string;
-  readonly unit: 'latency' | 'rate' | 'share';
+  readonly unit: 'latency' | 'rate' | 'share' | 'bytes';
   /** Undefined if that run has no value for the metric. */
   readonly before?: number;
   readonly after?: number;
@@ -81,6 +81,9 @@ const METRICS: readonly ComparedMetric[] = [
   ),
   latencyMetric('p99.99', (latency) => latency.p9999),
   latencyMetric('max', (latency) => latency.max),
+  usageMetric('memory of the data', 'bytes', ({ usedBytes }) => usedBytes),
+  usageMetric('resident memory', 'bytes', ({ residentBytes }) => residentBytes),
+  usageMetric('CPU time', 'latency', ({ cpuSeconds }) => cpuSeconds * 1e6),
 ];
 
 export function compareResults(before: LoadResult, after: LoadResult): Comparison {
@@ -88,6 +91,10 @@ export function compareResults(before: LoadResult, after: LoadResult): Compariso
   const shown = METRICS.filter(({ isOptional, of }) => !isOptional || of(before) || of(after));
   const differences = shown.map((metric) => difference(metric, before, after, judgeable));
   return { differences, remarks: remarksOn(before, after) };
+}
+
+function usageMetric(name: string, unit: Difference['unit'], of: (usage: ServerUsage) => number): ComparedMetric {
+  return { name, unit, better: 'less', of: ({ usage }) => usage && of(usage), isOptional: true };
 }
 
 function latencyMetric(
@@ -139,7 +146,8 @@ function secondsOf({ series }: LoadResult, second: NonNullable<ComparedMetric['s
 }
 
 function remarksOn(before: LoadResult, after: LoadResult): string[] {
-  const remarks: string[] = [];
+  const warnings = new Set([before, after].flatMap(({ trace }) => trace?.warnings ?? []));
+  const remarks = [...warnings].map((warning) => `The replay differs from the recording: ${warning}`);
   for (const [which, run] of [['first', before] as const, ['second', after] as const]) {
     if (run.end === 'failed') remarks.push(`The ${which} run failed: ${run.failure ?? 'it could not go on'}`);
     if (run.end === 'interrupted') remarks.push(`The ${which} run was interrupted after ${run.seconds.toFixed(1)} s`);

@@ -143,7 +143,15 @@ const document = z.object({
     .object({ checked: count, wrong: count, stale: count, missing: count, lost: count, passed: z.boolean() })
     .exactOptional(),
   datagrams: z.object({ sent: count, lost: count, duplicates: count, late: count, strange: count }).exactOptional(),
-  trace: z.object({ lines: count, skipped: z.record(z.string(), count), unsizedMisses: count }).exactOptional(),
+  trace: z
+    .object({
+      lines: count,
+      skipped: z.record(z.string(), count),
+      unsizedMisses: count,
+      warnings: z.array(z.string()).exactOptional(),
+    })
+    .exactOptional(),
+  usage: z.object({ usedBytes: count, residentBytes: count, cpuSeconds: z.number() }).exactOptional(),
   objectives: z.array(z.object({ text: z.string(), measured: z.number(), met: z.boolean() })),
 });
 

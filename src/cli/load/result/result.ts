@@ -34,6 +34,7 @@ export interface LoadResult extends Subject {
   readonly verification?: Verification;
   readonly datagrams?: Datagrams;
   readonly trace?: TraceResult;
+  readonly usage?: ServerUsage;
   readonly objectives: readonly ObjectiveResult[];
 }
 
@@ -178,6 +179,15 @@ export interface TraceResult {
   readonly skipped: Readonly<Record<string, number>>;
   /** Measured misses that are not in `missedBytes`, because the trace does not tell their size. */
   readonly unsizedMisses: number;
+  /** What the replay has left out or made up, if that is enough to matter. Earlier releases wrote none. */
+  readonly warnings?: readonly string[];
+}
+
+/** From a single server's INFO: its memory after a replay, and the CPU time of that with its warm-up. */
+export interface ServerUsage {
+  readonly usedBytes: number;
+  readonly residentBytes: number;
+  readonly cpuSeconds: number;
 }
 
 /** UDP. */

@@ -2,6 +2,9 @@
 import type { Plan } from '../plan/plan.js';
 import { traceName } from '../plan/trace.js';
 import type { Datagrams, ErrorCount, LoadResult, Verification } from '../result/result.js';
+import { shareText } from '../show/numbers.js';
+import { SHARE_THAT_MATTERS } from '../trace/omissions.js';
+import { quoted } from '../trace/request.js';
 import type { FailureCount, Summary } from '../worker/messages.js';
 
 export class Findings {
@@ -32,11 +35,24 @@ export class Findings {
     return `${traceName(trace.file)} has no request to replay${isWarmed ? ' after the warm-up' : ''}`;
   }
 
-  trace(): Pick<LoadResult, 'trace'> {
+  trace({ hits, misses }: LoadResult['totals']): Pick<LoadResult, 'trace'> {
     const replay = this.#summaries[0]?.replay;
     if (replay === undefined) return {};
     const { lines, skipped, unsizedMisses } = replay;
-    return { trace: { lines, skipped, unsizedMisses } };
+    const warnings = [...(replay.warnings ?? [])];
+    const format = this.#plan.trace?.format;
+    if (format?.kind === 'csv' && hits === 0 && misses > 0)
+      warnings.push(
+        `no read has hit: check that the column ${quoted(format.names[format.columns.key] ?? '')} has the keys`,
+      );
+    if (format?.kind === 'csv' && this.#plan.workload.files === undefined)
+      warnings.push('the values are random bytes, which hides compression: give real ones with --values');
+    if (format?.kind === 'monitor' && unsizedMisses > SHARE_THAT_MATTERS * (hits + misses)) {
+      warnings.push(
+        `${shareText(unsizedMisses / (hits + misses))} of the reads missed and were not filled: their keys never existed, are older than the recording, or are no plain strings`,
+      );
+    }
+    return { trace: { lines, skipped, unsizedMisses, warnings } };
   }
 
   /** `seconds`: length of the measured period. */

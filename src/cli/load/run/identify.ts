@@ -1,9 +1,10 @@
-/** Asks the server for its name and version, so that a report says what it measured. A server need not answer. */
+/** Asks the server for its name, version and use of resources, for the report. A server need not answer. */
 import { createSocket } from 'node:dgram';
 import { isIPv6 } from 'node:net';
 import { bytesOfText } from '../../../config/text/byte-text.js';
 import { Dialer } from '../../shared/dialer.js';
 import type { Target } from '../plan/target.js';
+import type { ServerUsage } from '../result/result.js';
 import { commandText, handshakeOf } from '../worker/handshake.js';
 import { headerLines } from '../worker/wire-http.js';
 
@@ -11,6 +12,7 @@ const WAIT_MS = 2000;
 const REPLY_MAX = 64 * 1024;
 /** Request id 1, datagram 0 of 1. */
 const UDP_HEADER = Buffer.from([0, 1, 0, 0, 0, 1, 0, 0]);
+const INFO_END = /^-|\r\n-|\r\n\r\n$/;
 
 interface Question {
   readonly bytes: Buffer;
@@ -24,7 +26,30 @@ interface Question {
 export async function identify(target: Target, signal: AbortSignal): Promise<string | undefined> {
   if (signal.aborted) return undefined;
   const { bytes, end, products } = questionFor(target);
-  const reply = await new Promise<string>((resolve) => {
+  const reply = await ask(target, bytes, end, signal);
+  for (const [name, pattern] of products) {
+    const version = pattern.exec(reply)?.[1];
+    if (version !== undefined) return `${name} ${version}`.trim();
+  }
+  return undefined;
+}
+
+/** With the CPU time since the server's start. Undefined unless it is a single one that answers INFO. Never rejects. */
+export async function usageOf(target: Target, signal: AbortSignal): Promise<ServerUsage | undefined> {
+  if (signal.aborted || target.protocol !== 'redis' || target.cluster) return undefined;
+  const reply = await ask(target, infoRequest(target, 'default'), INFO_END, signal);
+  const field = (name: string): number => Number(new RegExp(`^${name}:([\\d.]+)`, 'm').exec(reply)?.[1]);
+  const usage = {
+    usedBytes: field('used_memory'),
+    residentBytes: field('used_memory_rss'),
+    cpuSeconds: field('used_cpu_sys') + field('used_cpu_user'),
+  };
+  return Object.values(usage).every(Number.isFinite) ? usage : undefined;
+}
+
+/** Resolves to what has arrived by the end of the reply, or of the wait. */
+function ask(target: Target, bytes: Buffer, end: RegExp, signal: AbortSignal): Promise<string> {
+  return new Promise<string>((resolve) => {
     let text = '';
     let isDone = false;
     const done = () => {
@@ -43,20 +68,19 @@ export async function identify(target: Target, signal: AbortSignal): Promise<str
     const timer = setTimeout(done, WAIT_MS);
     signal.addEventListener('abort', done);
   }).catch(() => '');
-  for (const [name, pattern] of products) {
-    const version = pattern.exec(reply)?.[1];
-    if (version !== undefined) return `${name} ${version}`.trim();
-  }
-  return undefined;
+}
+
+function infoRequest(target: Target, section: string): Buffer {
+  const login = handshakeOf({ ...target, database: 0, resp: 2 }).bytes;
+  return Buffer.concat([login, Buffer.from(commandText(['INFO', section]))]);
 }
 
 function questionFor(target: Target): Question {
   if (target.protocol === 'redis') {
-    const login = handshakeOf({ ...target, database: 0, resp: 2 }).bytes;
     const names = ['ringshard', 'Valkey', 'Dragonfly', 'Redis'];
     return {
-      bytes: Buffer.concat([login, Buffer.from(commandText(['INFO', 'server']))]),
-      end: /^-|\r\n-|\r\n\r\n$/,
+      bytes: infoRequest(target, 'server'),
+      end: INFO_END,
       products: names.map((name) => [name, new RegExp(`^${name.toLowerCase()}_version:([!-~]{1,40})`, 'm')]),
     };
   }

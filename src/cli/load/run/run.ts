@@ -334,7 +334,7 @@ class Run {
       generator,
       ...(workload.verify ? { verification: findings.verification() } : {}),
       ...(target.protocol === 'memcached-udp' ? { datagrams: findings.datagrams() } : {}),
-      ...findings.trace(),
+      ...findings.trace(totals),
       objectives: evaluate(objectives, { totals }),
     };
     return { result, intervals: collector.intervals };

@@ -2,7 +2,7 @@
 import { compareResults, type Difference, type Verdict } from '../result/differences.js';
 import type { LoadResult } from '../result/result.js';
 import type { TextOptions } from './final.js';
-import { latencyText, NONE, rateText, ratioText, shareText } from './numbers.js';
+import { bytesText, latencyText, NONE, rateText, ratioText, shareText } from './numbers.js';
 import { serverText } from './settings.js';
 import { type Colors, colorsOf, columns, printable } from './table.js';
 
@@ -45,6 +45,7 @@ export function compareText(before: LoadResult, after: LoadResult, options: Text
 
 export function metricText(unit: Difference['unit'], value: number | undefined): string {
   if (unit === 'latency') return latencyText(value);
+  if (unit === 'bytes') return value === undefined ? NONE : bytesText(value);
   return unit === 'rate' ? rateText(value) : shareText(value);
 }
 

@@ -15,11 +15,11 @@ export interface TextOptions {
 export function finalText(result: LoadResult, options: TextOptions): string {
   const colors = colorsOf(options.colors);
   return `${[
-    headline(result, colors),
+    [headline(result, colors), ...traceWarnings(result).map((line) => colors.yellow(line))].join('\n'),
     settings(result, colors),
     counts(result, colors),
     misses(result, colors),
-    result.trace === undefined ? '' : section(colors, 'trace', pairs(tracePairs(result.trace))),
+    result.trace === undefined ? '' : section(colors, 'trace', pairs(tracePairs(result.trace, result.usage))),
     latencies(result, colors),
     errors(result, colors),
     datagrams(result, colors),
@@ -30,6 +30,10 @@ export function finalText(result: LoadResult, options: TextOptions): string {
   ]
     .filter((part) => part !== '')
     .join('\n\n')}\n`;
+}
+
+export function traceWarnings({ trace }: LoadResult): string[] {
+  return (trace?.warnings ?? []).map((warning) => `warning: ${printable(warning)}`);
 }
 
 /** The summary line: the first line of the report, and the only one with `--quiet`. */

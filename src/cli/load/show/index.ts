@@ -1,5 +1,5 @@
 /** Terminal output: live progress and final reports. */
 export { compareText } from './compare.js';
-export { finalText, headline } from './final.js';
+export { finalText, headline, traceWarnings } from './final.js';
 export { LiveView } from './live.js';
 export { hasColors } from './table.js';

@@ -1,6 +1,6 @@
 /** A run's settings, machine and generator as pairs of name and text: for the terminal and for pages. */
 import type { Machine } from '../result/machine.js';
-import type { Generator, LoadResult, Settings, TraceResult } from '../result/result.js';
+import type { Generator, LoadResult, ServerUsage, Settings, TraceResult } from '../result/result.js';
 import { bytesText, countText, durationText, latencyText, plural, rateText, shareText } from './numbers.js';
 
 export type Pair = readonly [name: string, text: string];
@@ -32,12 +32,20 @@ function requestPairs({ trace, operations, keys, distribution }: Settings): Pair
   ];
 }
 
-export function tracePairs({ lines, skipped, unsizedMisses }: TraceResult): Pair[] {
+export function tracePairs({ lines, skipped, unsizedMisses }: TraceResult, usage?: ServerUsage): Pair[] {
   const reasons = Object.entries(skipped).map(([reason, count]) => `${countText(count)} ${reason}`);
   return [
     ['lines read', countText(lines)],
     ['skipped', reasons.join(', ') || 'nothing'],
     ['misses of unknown size', countText(unsizedMisses)],
+    ...(usage === undefined ? [] : usagePairs(usage)),
+  ];
+}
+
+function usagePairs({ usedBytes, residentBytes, cpuSeconds }: ServerUsage): Pair[] {
+  return [
+    ["the server's memory", `${bytesText(usedBytes)} of data, ${bytesText(residentBytes)} resident`],
+    ["the server's CPU time", durationText(cpuSeconds)],
   ];
 }
 

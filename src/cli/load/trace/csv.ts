@@ -2,7 +2,15 @@
 import { MAX_VALUE_BYTES } from '../plan/template.js';
 import type { CsvFormat } from '../plan/trace.js';
 import { cellsOf, isComment, isEmptyRow } from './cells.js';
-import { type Action, ANY_SIZE, type LineParser, quoted, TraceError, UNKNOWN_SIZE } from './request.js';
+import {
+  type Action,
+  ANY_SIZE,
+  type LineParser,
+  quoted,
+  type RequestSink,
+  TraceError,
+  UNKNOWN_SIZE,
+} from './request.js';
 
 const OPERATIONS: readonly (readonly [Action, string])[] = [
   ['get', 'get gets read r lookup mget getex gat gats get_lease'],
@@ -12,37 +20,79 @@ const OPERATIONS: readonly (readonly [Action, string])[] = [
   ['append', 'append'],
   ['prepend', 'prepend'],
   ['increment', 'incr decr incrby decrby'],
-  ['delete', 'delete del d remove unlink'],
+  ['delete', 'delete del d remove unlink purge'],
 ];
 const ACTIONS: ReadonlyMap<string, Action> = new Map(
   OPERATIONS.flatMap(([action, names]) => names.split(' ').map((name) => [name, action] as const)),
 );
 
+/** The other methods in an access log, which has `-` for a request that it could not read. */
+const SKIPPED = /^(head|options|patch|connect|trace|propfind|pri|-)$/i;
+/** The requests of one row are in memory together. */
+const COUNT_MAX = 1_000_000;
+/** September 2001, in seconds. */
+export const UNIX_TIME_MIN = 1e9;
+
+const BYTE_ORDER_MARK = '\xef\xbb\xbf';
 const DECIMAL = /^\+?(\d+([.,]\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(?:[.,](\d+))? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?$/i;
+/** As in `04/Mar/2030:10:00:04 +0000` of an access log, and `Mar 4, 2030 @ 10:00:04.500` of Kibana. */
+const NAMED_DAY = /^\[?(\d\d\/[a-z]{3}\/\d{4}|[a-z]{3} \d\d?, \d{4})(?::| @ |,? )(.*?)\]?$/i;
 /** What programs write for a missing number. */
 const NOTHING = /^(|-|null|nil|none|nan|n\/?a|\\N)$/i;
 
-export function csvParser(format: CsvFormat): LineParser {
-  const { columns, timeUnit, ttlUnit } = format;
-  return (text, line, sink) => {
+export function csvParser(format: CsvFormat, sink: RequestSink): LineParser {
+  const { columns, timeUnit, ttlUnit, ttlMax } = format;
+  return (text, line) => {
     const cells = rowOf(text, format);
     if (cells === undefined) return;
     const key = cells[columns.key] ?? '';
     if (key === '') throw new TraceError('the key is empty');
-    const action = columns.operation < 0 ? 'get' : readAction(cells[columns.operation] ?? '');
-    const size = columns.size < 0 ? ANY_SIZE : readSize(cells[columns.size] ?? '', action);
-    const time = columns.time < 0 ? 0 : readTime(cells[columns.time] ?? '', timeUnit);
-    const ttl = columns.ttl < 0 ? 0 : readTtl(cells[columns.ttl] ?? '') / ttlUnit;
-    if (size > MAX_VALUE_BYTES) sink.skip('values over 16 MiB');
-    else sink.add({ line, time, action, keys: [key], database: 0, size, ttl, words: undefined, weight: text.length });
+    const operation = cellAt(cells, columns.operation) ?? 'get';
+    const action = readAction(operation);
+    if (action === undefined) return sink.skip(operation.toUpperCase());
+    const size = readSize(cellAt(cells, columns.size), action);
+    const time = readTime(cellAt(cells, columns.time) ?? '0', timeUnit);
+    const given = readTtl(cellAt(cells, columns.ttl) ?? '0') / ttlUnit;
+    const ttl = given > ttlMax ? ttlUntil(given, time, sink) : given;
+    if (size > MAX_VALUE_BYTES) return sink.skip('values over 16 MiB');
+    for (let left = readCount(cellAt(cells, columns.count)); left > 0; left--)
+      sink.add({ line, time, action, keys: [key], database: 0, size, ttl, words: undefined, weight: text.length });
   };
 }
 
+/** Undefined if the trace has no such column. */
+function cellAt(cells: readonly string[], column: number): string | undefined {
+  return column < 0 ? undefined : (cells[column] ?? '');
+}
+
+/** In seconds, or NaN if the line has none. */
+export function csvTime(text: string, format: CsvFormat): number {
+  try {
+    return timeOf(rowOf(text, format)?.[format.columns.time] ?? '', format.timeUnit);
+  } catch {
+    return Number.NaN;
+  }
+}
+
+function ttlUntil(expiry: number, time: number, sink: RequestSink): number {
+  // A time that was already past becomes the shortest TTL.
+  if (time >= UNIX_TIME_MIN) return Math.max(expiry - time, Number.MIN_VALUE);
+  sink.warn('some expiries look like Unix times, but the requests have none, so those keys do not expire in time');
+  return expiry;
+}
+
+/** Rejoins a key whose separators have split it, so that `count` cells remain. */
+export function joinKey(cells: readonly string[], at: number, count: number, separator: string): string[] {
+  const parts = Math.max(cells.length - count, 0) + 1;
+  return cells.toSpliced(at, parts, cells.slice(at, at + parts).join(separator));
+}
+
 /** Undefined for a line that is no request. */
-function rowOf(text: string, { separator, names, columns, header }: CsvFormat): string[] | undefined {
-  // Files that were joined repeat their header.
-  if (text === header || isComment(text)) return undefined;
+function rowOf(text: string, { separator, names, columns, header, hasKeySize }: CsvFormat): string[] | undefined {
+  // Files that were joined repeat their header, and its byte-order mark.
+  if ((text.startsWith(BYTE_ORDER_MARK) ? text.slice(BYTE_ORDER_MARK.length) : text) === header || isComment(text))
+    return undefined;
   const cells = cellsOf(text, separator);
   if (isEmptyRow(cells)) return undefined;
   if (cells.length === names.length) return cells;
@@ -50,7 +100,10 @@ function rowOf(text: string, { separator, names, columns, header }: CsvFormat): 
   const lacksTtl = cells.length === columns.ttl && columns.ttl === names.length - 1;
   if (lacksTtl || (cells.length > names.length && isEmptyRow(cells.slice(names.length)))) return cells;
   if (cells.length < names.length && isEmptyRow(names.slice(cells.length))) return cells;
-  throw new TraceError(`expected ${names.length} columns, not ${cells.length}`);
+  const isLong = cells.length > names.length;
+  if (isLong && hasKeySize) return joinKey(cells, columns.key, names.length, separator);
+  const cause = isLong ? `a cell with ${quoted(separator)} needs quotes` : 'the line may be cut off';
+  throw new TraceError(`expected ${names.length} columns, not ${cells.length}: ${cause}`);
 }
 
 export function actionOf(text: string): Action | undefined {
@@ -61,9 +114,13 @@ export function actionOf(text: string): Action | undefined {
 export function timeOf(text: string, unit: number): number {
   const number = decimalOf(text);
   if (!Number.isNaN(number)) return number / unit;
-  const [, day, clock, fraction = '0', zone = 'Z'] = ISO_TIME.exec(text) ?? [];
+  const [, day, clock, fraction = '0', zone = 'Z'] = ISO_TIME.exec(text.replace(NAMED_DAY, withIsoDay)) ?? [];
   const offset = /\d/.test(zone) ? zone.replace(':', '').padEnd(5, '0') : 'Z';
   return Date.parse(`${day}T${clock}${offset}`) / 1000 + Number(`0.${fraction}`);
+}
+
+function withIsoDay(_: string, day: string, rest: string): string {
+  return `${new Date(`${day.replaceAll('/', ' ')} UTC`).toJSON()?.slice(0, 10)} ${rest}`;
 }
 
 /** A number that is not negative, or NaN. */
@@ -81,9 +138,10 @@ function decimalOf(text: string): number {
   return Number.isFinite(number) ? number : Number.NaN;
 }
 
-function readAction(text: string): Action {
+/** Undefined for an operation that is skipped. */
+function readAction(text: string): Action | undefined {
   const action = actionOf(text);
-  if (action !== undefined) return action;
+  if (action !== undefined || SKIPPED.test(text)) return action;
   throw new TraceError(
     `${quoted(text)} is no operation: expected get, set, add, replace, cas, append, prepend, incr, decr or delete`,
   );
@@ -96,7 +154,14 @@ function readTime(text: string, unit: number): number {
   return time;
 }
 
-function readSize(text: string, action: Action): number {
+function readCount(text = '1'): number {
+  const count = decimalOf(text);
+  if (Number.isInteger(count) && count <= COUNT_MAX) return count;
+  throw new TraceError(`${quoted(text)} is no count of requests: expected a whole number up to ${COUNT_MAX}`);
+}
+
+function readSize(text: string | undefined, action: Action): number {
+  if (text === undefined) return ANY_SIZE;
   const size = mayHaveThousands(text, '.') || mayHaveThousands(text, ',') ? Number.NaN : decimalOf(text);
   if (Number.isInteger(size)) return size === 0 && action === 'get' ? UNKNOWN_SIZE : size;
   if (NOTHING.test(text)) return action === 'get' ? UNKNOWN_SIZE : ANY_SIZE;

@@ -4,23 +4,31 @@ import type { Readable } from 'node:stream';
 import { systemErrorText } from '../../../config/error.js';
 import { UsageError } from '../../shared/usage-error.js';
 import { MAX_LINE_BYTES } from '../plan/limits.js';
-import { type TraceFormat, traceName } from '../plan/trace.js';
+import { hasTimes, type TraceFormat, traceName } from '../plan/trace.js';
 import { formatOf, HEAD_LINES } from './format.js';
 import { TraceError } from './request.js';
+import { type SortedTrace, sortByTime } from './sort.js';
 import { textOf } from './text.js';
 
 /** A piece of a trace's text, or its end. `failure` says why that came early. */
-export type TracePart = { readonly text: string } | { readonly text?: undefined; readonly failure?: string };
+export type TracePart =
+  | SortedTrace
+  | { readonly text: string }
+  | { readonly text?: undefined; readonly failure?: string };
+
+/** A file with up to this much text is read before the run, and sorted if need be. */
+const SORTED_BYTES_MAX = 64 * 1024 ** 2;
 
 export class TraceFile {
   /** 0 if it is not known, as for a pipe. */
   readonly bytes: number;
-  bytesRead = 0;
+  #streamed = 0;
   readonly #file: string;
   readonly #stream: Readable;
   readonly #texts: AsyncGenerator<string>;
-  /** The parts that `readFormat` has looked at. */
+  /** The parts that were read ahead, and how many those were at first. */
   readonly #head: TracePart[] = [];
+  #headParts = 0;
 
   constructor(file: string) {
     this.#file = file;
@@ -31,7 +39,7 @@ export class TraceFile {
 
   async *#chunks(): AsyncGenerator<Buffer> {
     for await (const chunk of this.#stream) {
-      this.bytesRead += chunk.length;
+      this.#streamed += chunk.length;
       yield chunk;
     }
   }
@@ -54,6 +62,26 @@ export class TraceFile {
     } catch (error) {
       throw error instanceof TraceError ? new TraceError(`${name}: ${error.message}`) : error;
     }
+  }
+
+  /** Call it after `readFormat`. A pipe may carry live traffic, and is never waited for. */
+  async sortIfShort(format: TraceFormat): Promise<void> {
+    if (this.bytes === 0 || this.bytes > SORTED_BYTES_MAX || !hasTimes(format)) return;
+    const head = this.#head;
+    let last = head.at(-1) as TracePart;
+    for (let length = 0; last.text !== undefined && length <= SORTED_BYTES_MAX; head.push(last)) {
+      length += last.text.length;
+      last = await this.#next();
+    }
+    this.#headParts = head.length;
+    if (last.text !== undefined || last.failure !== undefined) return;
+    const sorted = sortByTime(head.map(({ text = '' }) => text).join(''), format);
+    if (sorted !== undefined) head.splice(0, head.length - 1, sorted);
+  }
+
+  /** Roughly how many of `bytes` have been passed on. */
+  get bytesRead(): number {
+    return Math.round(this.#streamed * (1 - this.#head.length / Math.max(this.#headParts, this.#head.length, 1)));
   }
 
   async read(): Promise<TracePart> {

@@ -1,8 +1,9 @@
 /** Recognises the format of a trace by its first lines: MONITOR's output, or CSV with its separator and columns. */
 import { MAX_LINE_BYTES } from '../plan/limits.js';
 import type { Column, CsvFormat, TraceFormat } from '../plan/trace.js';
+import { RELATIVE_MAX } from '../worker/wire-memcached.js';
 import { cellsOf, isComment, isEmptyRow } from './cells.js';
-import { actionOf, timeOf } from './csv.js';
+import { actionOf, joinKey, timeOf, UNIX_TIME_MIN } from './csv.js';
 import { isMonitorLine } from './monitor.js';
 import { quoted, TraceError } from './request.js';
 
@@ -13,11 +14,54 @@ const SEPARATORS = ['\t', ',', ';', '|', ' '];
 
 /** In lower case, without blanks and punctuation, and without a unit. An earlier name wins over a later one. */
 const NAMES: Readonly<Record<Column, readonly string[]>> = {
-  time: ['timestamp', 'time', 'ts', 'datetime', 'optime', 'requesttime', 'clocktime', 'unixtime', 'epoch', 'date', 't'],
-  key: ['key', 'anonymizedkey', 'cachekey', 'keyname', 'keyid', 'objectid', 'objid', 'object', 'url', 'uri', 'id'],
+  time: [
+    'timestamp',
+    'time',
+    'ts',
+    'datetime',
+    'optime',
+    'timelocal',
+    'timeiso8601',
+    'requesttime',
+    'clocktime',
+    'unixtime',
+    'epoch',
+    'date',
+    't',
+  ],
+  key: [
+    'key',
+    'anonymizedkey',
+    'cachekey',
+    'keyname',
+    'keyid',
+    'objectid',
+    'objid',
+    'object',
+    'url',
+    'uri',
+    'requesturi',
+    'requesturl',
+    'urlpath',
+    'path',
+    'id',
+  ],
   size: ['valuesize', 'valsize', 'objectsize', 'objsize', 'valuelength', 'valuelen', 'size', 'length', 'len'],
-  operation: ['operation', 'op', 'command', 'cmd', 'method', 'verb', 'action', 'optype', 'requesttype'],
+  operation: [
+    'operation',
+    'op',
+    'command',
+    'cmd',
+    'method',
+    'verb',
+    'action',
+    'optype',
+    'requesttype',
+    'requestmethod',
+    'httpmethod',
+  ],
   ttl: ['ttl', 'timetolive', 'exptime', 'expiry', 'expire', 'expires', 'expiration', 'expiresin', 'maxage'],
+  count: ['opcount'],
 };
 
 /** The endings of a name, with their units per second. */
@@ -28,11 +72,9 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
   [/^(in)?(ns|nanos|nanoseconds)$/, 1e9],
 ];
 
-/** The columns of a trace without a header, by their number. The longest are Twitter's. */
-const UNNAMED: readonly (readonly string[])[] = [
-  ['time', 'key', 'key size', 'value size', 'client id', 'operation', 'TTL'],
-  ['time', 'key', 'size', 'operation', 'TTL'],
-];
+const TWITTER = ['time', 'key', 'key size', 'value size', 'client id', 'operation', 'TTL'];
+/** The columns of a trace without a header, by their number. */
+const UNNAMED: readonly (readonly string[])[] = [TWITTER, ['time', 'key', 'size', 'operation', 'TTL']];
 
 /** `head` is the start of the trace. */
 export function formatOf(head: string): TraceFormat {
@@ -80,7 +122,8 @@ function withHeader(lines: readonly string[], first: number): (CsvFormat & { pre
 
 function withoutHeader(line: string): CsvFormat | undefined {
   for (const separator of SEPARATORS) {
-    const cells = tryCells(line, separator);
+    const all = tryCells(line, separator);
+    const cells = isEmptyRow(all.slice(TWITTER.length)) ? all : joinKey(all, 1, TWITTER.length, separator);
     const names = UNNAMED.find(({ length }) => cells.length >= length && isEmptyRow(cells.slice(length)));
     if (names === undefined) continue;
     const format = csvFormat(separator, names, line);
@@ -101,12 +144,19 @@ function csvFormat(separator: string, names: readonly string[], row = ''): CsvFo
   const columns = {
     time,
     key: first(NAMES.key),
-    size: first([...sizes, 'valuebytes', 'bytes']),
+    size: first([...sizes, 'valuebytes', 'bytes', 'bodybytessent']),
     operation: first(NAMES.operation),
     ttl,
+    count: first(NAMES.count),
   };
   const unit = timeUnit ?? unitOfUnixTime(Number(tryCells(row, separator)[time]));
-  return { kind: 'csv', separator, names, columns, timeUnit: unit, ttlUnit };
+  const hasKeySize = plain[columns.key + 1] === 'keysize';
+  return { kind: 'csv', separator, names, columns, timeUnit: unit, ttlUnit, ttlMax: ttlMaxOf(plain[ttl]), hasKeySize };
+}
+
+function ttlMaxOf(name = ''): number {
+  if (name.startsWith('exptime')) return RELATIVE_MAX;
+  return name.startsWith('expir') && !name.startsWith('expiresin') ? UNIX_TIME_MIN : Number.MAX_VALUE;
 }
 
 /** Its index, and the unit that its name ends with. */

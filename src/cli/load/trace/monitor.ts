@@ -1,8 +1,7 @@
 /** Parses the lines of MONITOR, such as `1700000000.000123 [0 127.0.0.1:50000] "set" "key" "a\n"`. */
-import { randomBytes } from 'node:crypto';
 import { MAX_LINE_BYTES } from '../plan/limits.js';
-import { addCommand } from './commands.js';
-import { type LineParser, quoted, TraceError } from './request.js';
+import { RecordedCommands } from './commands.js';
+import { type LineParser, quoted, type RequestSink, TraceError } from './request.js';
 
 /** The client may be `lua`, a socket's path, or an IPv6 address in brackets of its own. */
 const HEAD = /^\+?(\d+\.\d+) \[(\d{1,9}) .*?\] (?=")/;
@@ -14,26 +13,36 @@ const [SPACE, QUOTE, BACKSLASH] = [0x20, 0x22, 0x5c];
 /** How ringshard ends a long argument, and a long command. */
 const MORE_BYTES = /\.\.\. \((\d+) more bytes\)$/;
 const MORE_ARGUMENTS = /^\.\.\. \(\d+ more arguments\)$/;
+/** These would refuse a padded value. */
+const PARSES_VALUES = /^(json\.|restore$|bf\.loadchunk$)/i;
+
+/** In seconds, or NaN if the text is no line of MONITOR. */
+export function monitorTime(text: string): number {
+  return Number(HEAD.exec(text)?.[1]);
+}
 
 export function isMonitorLine(text: string): boolean {
   return HEAD.test(text);
 }
 
 /** `speed` divides the TTLs in the commands. */
-export function monitorParser(speed: number): LineParser {
-  return (text, line, sink) => {
+export function monitorParser(speed: number, sink: RequestSink): LineParser {
+  const commands = new RecordedCommands(speed, sink);
+  return (text, line) => {
     const [head, time, database] = HEAD.exec(text) ?? [];
     if (head === undefined) {
       if (CHATTER.test(text)) return;
       throw new TraceError(`${quoted(text)} is no line of MONITOR`);
     }
     const words = wordsOf(text, head.length);
-    if (MORE_ARGUMENTS.test(words.at(-1) ?? '')) {
+    const isShortened = text.includes(' more bytes)"');
+    if (MORE_ARGUMENTS.test(words.at(-1) ?? '') || (isShortened && PARSES_VALUES.test(words[0] ?? ''))) {
       sink.skip('commands that MONITOR has cut off');
       return;
     }
-    const weight = text.length + (text.includes(' more bytes)"') ? restoreLengths(words) : 0);
-    addCommand(words, { line, time: Number(time), database: Number(database), weight }, speed, sink);
+    const padded = isShortened ? restoreLengths(words) : 0;
+    sink.paddedBytes += padded;
+    commands.add(words, { line, time: Number(time), database: Number(database), weight: text.length + padded });
   };
 }
 
@@ -86,7 +95,7 @@ function digitOf(code: number): number {
   return letter >= 0 && letter < 6 ? letter + 10 : Number.NaN;
 }
 
-/** Gives shortened arguments their length back, with bytes that do not flatter compression. Returns their number. */
+/** Gives shortened arguments their length back. Returns the number of bytes added. */
 function restoreLengths(words: string[]): number {
   let added = 0;
   for (const [i, word] of words.entries()) {
@@ -94,7 +103,18 @@ function restoreLengths(words: string[]): number {
     if (more === null) continue;
     added += Number(more[1]);
     if (added > MAX_LINE_BYTES) throw new TraceError(`the command has over ${MAX_LINE_BYTES} bytes`);
-    words[i] = word.slice(0, more.index) + randomBytes(Number(more[1])).toString('latin1');
+    words[i] = pad(word.slice(0, more.index), Number(more[1]));
   }
   return added;
+}
+
+/**
+ * Repeats `start`, each time with other byte values. The copies have its inner repetitions but do not match each other, so
+ * the whole compresses about as well as `start`.
+ */
+function pad(start: string, more: number): string {
+  const bytes = Buffer.alloc(start.length + more);
+  bytes.write(start, 'latin1');
+  for (let at = start.length; at < bytes.length; at++) bytes[at] = 5 * (bytes[at - start.length] as number) + 1;
+  return bytes.toString('latin1');
 }

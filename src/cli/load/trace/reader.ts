@@ -5,6 +5,7 @@ import type { Trace } from '../plan/trace.js';
 import { csvParser } from './csv.js';
 import type { TracePart } from './file.js';
 import { monitorParser } from './monitor.js';
+import { Omissions } from './omissions.js';
 import { type LineParser, type RequestSink, TraceError, type TraceRequest } from './request.js';
 
 /** Parts that are asked for before they are needed. */
@@ -12,16 +13,14 @@ const PARTS_AHEAD = 8;
 /** Limits of the requests that are spread over one second. */
 const SECOND_REQUESTS = 250_000;
 const SECOND_BYTES = 32 * 1024 ** 2;
-/** A trace chooses the names of its commands, so their number and length are capped. */
-const REASONS_MAX = 50;
-const REASON_LENGTH = 40;
 
 export class TraceReader implements RequestSink {
   /** Lines read so far. */
   lines = 0;
   /** Why the trace has ended early. */
   failure: string | undefined;
-  readonly skipped = new Map<string, number>();
+  readonly omissions = new Omissions();
+  paddedBytes = 0;
   readonly #trace: Trace;
   readonly #parse: LineParser;
   readonly #askForPart: () => void;
@@ -30,6 +29,8 @@ export class TraceReader implements RequestSink {
   #at = 0;
   /** The start of a line whose end has not arrived. */
   #partial = '';
+  /** The lines' numbers in the file, if it has been sorted. */
+  #numbers: Uint32Array | undefined;
   #hasEnded = false;
   #ready = new Fifo<TraceRequest>();
   /** The requests so far that have the same whole second as their time. */
@@ -40,7 +41,7 @@ export class TraceReader implements RequestSink {
   /** Each call of `askForPart` must be answered by one of `receive`. */
   constructor(trace: Trace, askForPart: () => void) {
     this.#trace = trace;
-    this.#parse = trace.format.kind === 'csv' ? csvParser(trace.format) : monitorParser(trace.speed ?? 1);
+    this.#parse = trace.format.kind === 'csv' ? csvParser(trace.format, this) : monitorParser(trace.speed ?? 1, this);
     this.#askForPart = askForPart;
     for (let i = 0; i < PARTS_AHEAD; i++) askForPart();
   }
@@ -73,6 +74,7 @@ export class TraceReader implements RequestSink {
   }
 
   add(request: TraceRequest): void {
+    this.omissions.count(request);
     const time = this.#second[0]?.time;
     const isFull = this.#second.length === SECOND_REQUESTS || this.#secondBytes > SECOND_BYTES;
     if (time !== undefined && (request.time !== time || isFull))
@@ -85,10 +87,12 @@ export class TraceReader implements RequestSink {
     this.#secondBytes += request.weight;
   }
 
-  skip(reason: string): void {
-    const short = reason.slice(0, REASON_LENGTH);
-    const name = this.skipped.has(short) || this.skipped.size < REASONS_MAX ? short : 'others';
-    this.skipped.set(name, (this.skipped.get(name) ?? 0) + 1);
+  skip(reason: string, matters = true): void {
+    this.omissions.skip(reason, matters);
+  }
+
+  warn(text: string): void {
+    this.omissions.notes.add(text);
   }
 
   /** A clock that counts whole seconds would turn steady traffic into a burst each second. */
@@ -119,6 +123,10 @@ export class TraceReader implements RequestSink {
   #nextPart(): boolean {
     const part = this.#parts.shift();
     if (part === undefined) return false;
+    if ('numbers' in part) {
+      this.#numbers = part.numbers;
+      this.warn(part.warning);
+    }
     if (part.text !== undefined) {
       this.#text = part.text;
       this.#at = 0;
@@ -126,21 +134,24 @@ export class TraceReader implements RequestSink {
     } else if (part.failure !== undefined) {
       this.#end(`after line ${this.lines}: ${part.failure}`);
     } else {
-      if (this.#partial !== '') this.#onLine(this.#partial);
+      // A recording is ended by a signal, which may come within a line.
+      if (this.#partial !== '') this.#onLine(this.#partial, this.#trace.format.kind === 'monitor');
       this.#end(this.failure);
     }
     return true;
   }
 
-  #onLine(text: string): void {
+  #onLine(text: string, mayBeCut = false): void {
     let end = text.length;
     while (end > 0 && (text[end - 1] === '\r' || text[end - 1] === ' ')) end--;
     if (++this.lines <= this.#trace.format.preamble || end === 0) return;
+    const line = this.#numbers?.[this.lines - 1] ?? this.lines;
     try {
-      this.#parse(text.slice(0, end), this.lines, this);
+      this.#parse(text.slice(0, end), line);
     } catch (error) {
       if (!(error instanceof TraceError)) throw error;
-      this.#end(`line ${this.lines}: ${error.message}`);
+      if (mayBeCut) this.skip('last line that is cut off');
+      else this.#end(`line ${line}: ${error.message}`);
     }
   }
 

@@ -1,8 +1,8 @@
 /** A request as a trace records it, and the errors of reading one. */
 
 /**
- * What a request does with its key. Only MONITOR has the last three: `expire` sets or removes the TTL, `inspect` leaves
- * a string as it is, and `change` is any other command.
+ * What a request does with its key. Only MONITOR has the last five: `expire` sets or removes the TTL, `read` is any other
+ * lookup of one key, `inspect` leaves its keys in place, `invalidate` removes keys by their tags, and `change` is the rest.
  */
 export type Action =
   | 'get'
@@ -14,8 +14,12 @@ export type Action =
   | 'increment'
   | 'delete'
   | 'expire'
+  | 'read'
   | 'inspect'
+  | 'invalidate'
   | 'change';
+
+export const isLookup = (action: Action): boolean => action === 'get' || action === 'read';
 
 /** The size of a value that a trace has no column for. */
 export const ANY_SIZE = -1;
@@ -39,17 +43,23 @@ export interface TraceRequest {
   readonly words: readonly string[] | undefined;
   /** Roughly the bytes that it keeps in memory. */
   readonly weight: number;
+  /** It is a write that replies with the old value, and so hits or misses too. */
+  readonly returnsOld?: boolean;
 }
 
 /** Receives the requests of a line. */
 export interface RequestSink {
   add(request: TraceRequest): void;
-  /** `reason` is a command's name, or a few words. */
-  skip(reason: string): void;
+  /** `reason` is a command's name, or a few words. `matters`: the request would have read or changed data. */
+  skip(reason: string, matters?: boolean): void;
+  /** For the first lines of the report. Equal texts are shown once. */
+  warn(text: string): void;
+  /** Bytes that have replaced what MONITOR left out of long values. */
+  paddedBytes: number;
 }
 
 /** Parses a line that is not blank. Throws a `TraceError` without the line's number. */
-export type LineParser = (text: string, line: number, sink: RequestSink) => void;
+export type LineParser = (text: string, line: number) => void;
 
 /** The trace cannot be read or replayed. */
 export class TraceError extends Error {

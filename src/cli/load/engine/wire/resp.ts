@@ -4,6 +4,7 @@
  */
 import { parseDecimal, parsedTo } from "../base";
 import { Connection } from "../connection";
+import { isReplaying } from "../given";
 import { isVerified } from "../run";
 import { DONE, ERROR, MISS } from "../settle";
 import { bufferLine, lineAt, lineLength, takeLine } from "./line";
@@ -100,8 +101,12 @@ function onLine(c: Connection, line: usize, length: u32, at: usize): void {
     c.first = type;
   }
   switch (type) {
-    case 0x2b: // + simple string
     case 0x3a: // : integer
+      // A missing key gives 0, or as its TTL -2.
+      if (isReplaying && load<u8>(line, 1) != 0x30 && load<u16>(line, 1) != 0x322d) c.foundBytes += length;
+      endElement(c, DONE, 0, 0, at);
+      break;
+    case 0x2b: // + simple string
     case 0x2c: // , double
     case 0x23: // # boolean
     case 0x28: // ( big number
@@ -148,6 +153,7 @@ function beginString(c: Connection, line: usize, length: u32, at: usize, isTop: 
     return;
   }
   if (isTop && c.first != BULK_ERROR) beginValue(c, count);
+  else if (isReplaying) c.foundBytes += <u32>count;
   c.left = count + 2;
   c.mode = BYTES;
 }

@@ -77,6 +77,7 @@ export class Rig {
     const [name = '', key = ''] = words;
     if (name === 'SET') words[2] = String(command[2]?.length);
     this.log.push(words.join(' '));
+    if (name === 'TTL') return ':1\r\n';
     if (name === 'GET') return bulk(this.store.get(key));
     if (name === 'SET') this.store.set(key, command[2] as Buffer);
     if (name === 'DEL') for (const one of words.slice(1)) this.store.delete(one);

@@ -60,6 +60,35 @@ it('a quoted key may hold separators and quotes', async () => {
   expect((await readTrace('key,size\n" a,""b""",1')).requests).toMatchObject([{ keys: [' a,"b"'] }]);
 });
 
+it.each<[string, string, object[]]>([
+  [
+    "Meta's counts",
+    'op_time,key,op,op_count\n1,a,GET,2\n1,b,GET,1',
+    [{ keys: ['a'] }, { keys: ['a'] }, { keys: ['b'] }],
+  ],
+  [
+    "commas in Twitter's keys",
+    '0,a,b,3,20,1,get,0\n0,,c,,3,9,1,get,0',
+    [{ keys: ['a,b'] }, { keys: [',c,'], size: 9 }],
+  ],
+  ['HEAD in an access log', 'url,method\n/a,HEAD\n/b,GET', [{ keys: ['/b'] }]],
+  ['a row number beside a path', 'id,path\n1,/a', [{ keys: ['/a'] }]],
+  ['an expiry as a Unix time', 'time,key,exptime\n1700000000,a,1700000060\n1700000000,a,9', [{ ttl: 60 }, { ttl: 9 }]],
+  ['a TTL of a year', 'time,key,ttl\n1700000000,a,31536000', [{ ttl: 31_536_000 }]],
+  ["nginx's time", 'time_local,request_uri\n[02/Jan/1970:01:00:04 +0100],/a', [{ time: 86_404 }]],
+  ["Kibana's time", '@timestamp,url.path\n"Jan 2, 1970 @ 00:00:04.500",/a', [{ time: 86_404.5 }]],
+  ['the newest line first', 'time,key\n2,c\n1,b\n1,a', [{ line: 4 }, { line: 3 }, { line: 2 }]],
+  ['joined files', 'time,key\n1,a\n9,a\n\uFEFFtime,key\n5,a\n', [{ time: 1 }, { time: 5 }, { time: 9 }]],
+  ['a small step back', 'time,key\n1,a\n2,a\n1.9,a', [{ line: 2 }, { line: 3 }, { line: 4 }]],
+])('reads %s', async (_, text, requests) => {
+  expect(await readTrace(text)).toMatchObject({ requests, failure: undefined });
+});
+
+it('warns of an expiry whose distance is unknown', async () => {
+  const { warnings } = await readTrace('time,key,exptime\n1,a,1700000060');
+  expect(warnings).toEqual([expect.stringContaining('look like Unix times')]);
+});
+
 it('requests of one whole second are spread over it', async () => {
   const { requests } = await readTrace('time,key\n5,a\n5,b\n5,c\n5,d\n9,e\n9,f\n', 1);
   expect(requests.map(({ time }) => time)).toEqual([5, 5.25, 5.5, 5.75, 9, 9.5]);
@@ -77,7 +106,7 @@ it.each([
   ['3,c,1,fetch,0', "'fetch' is no operation"],
   ['3,c,1,set,1h', "'1h' is no TTL"],
 ])('the malformed line %j ends the trace, and is named by its number', async (line, message) => {
-  const { requests, failure } = await readTrace(`${NAMED}\n${line}\n4,d,1,get,0\n`);
+  const { requests, failure } = await readTrace(`${NAMED}\n${line}\n4,d,1,get,0\n`, undefined, true);
   expect(failure).toContain(`line 5: ${message}`);
   expect(requests).toHaveLength(2);
 });

@@ -37,6 +37,8 @@ it('skips and counts what does not work on keys, or might block', async () => {
 it.each([
   ['mget a b', [['a'], ['b']]],
   ['mset a 1 b 2', [['a', 'b']]],
+  ['xgroup create s g 0', [['s']]],
+  ['json.mset a . 1 b . 2', [['a', 'b']]],
   ['lmove a b left right', [['a', 'b']]],
   ['zunionstore d 2 a b weights 1 2', [['d', 'a', 'b']]],
 ])('finds the keys of %s', async (command, keys) => {
@@ -49,8 +51,13 @@ it.each([
   ['setex k 1 v', 4, 'PSETEX k 250 v'],
   ['set k v pxat 1003000', 1, 'set k v PX 2500'],
   ['expireat k 1010 gt', 2, 'PEXPIRE k 4750 gt'],
-  ['expireat k 5', 2, 'PEXPIRE k 1'],
+  ['expireat k 5', 2, 'expireat k 1'],
   ['expire k -1', 2, 'expire k -1'],
+  ['add k v EX 60', 2, 'SET k v PX 30000 NX'],
+  ['gat k 60', 1, 'GETEX k EX 60'],
+  ['touch k 60', 1, 'EXPIRE k 60'],
+  ['CACHE.SET k v LEASE 7 PX 500', 2, 'SET k v PX 250'],
+  ['CACHE.SET k v TAGS ex 5 lease', 2, 'CACHE.SET k v TAGS ex 5 lease'],
   ['hgetex k fields 2 ex 60', 2, 'hgetex k fields 2 ex 60'],
 ])('sends %j at speed %d as %j', async (command, speed, sent) => {
   expect((await readTrace(lineOf(command), speed)).requests[0]?.words?.join(' ')).toBe(sent);
@@ -70,5 +77,30 @@ it.each([
   ['1.5 [0 c] "get" "\\xg0"', "'\\xg0' is no escape"],
   ['get k', "'get k' is no line of MONITOR"],
 ])('names the malformed line %j', async (line, message) => {
-  expect((await readTrace(`OK\n${lineOf('get a')}${line}`)).failure).toBe(`line 3: ${message}`);
+  expect((await readTrace(`OK\n${lineOf('get a')}${line}\n`)).failure).toBe(`line 3: ${message}`);
+});
+
+it('skips a last line that the end of the recording has cut off', async () => {
+  expect(await readTrace(`${lineOf('get a')}1001.5 [0 c] "set" "k`)).toMatchObject({
+    requests: [{ keys: ['a'] }],
+    skipped: { 'last line that is cut off': 1 },
+    failure: undefined,
+  });
+});
+
+it.each([
+  [['ping', 'multi', 'exec', 'eval s 1 k', 'publish c m', 'stats'], undefined],
+  [['blpop q 0'], undefined],
+  [['blpop q 0', 'blpop q 0', 'ts.add k 1 1'], 'were skipped, above all 2 BLPOP, 1 TS.ADD'],
+  [['flush_all'], 'FLUSH_ALL was skipped'],
+])('among 200 reads, %j warns: %s', async (commands, warning) => {
+  const { warnings } = await readTrace([...Array(200).fill('get a'), ...commands].map(lineOf).join(''));
+  expect(warnings).toEqual(warning === undefined ? [] : [expect.stringContaining(warning)]);
+});
+
+it('merges the recordings of several nodes, or says why it cannot', async () => {
+  const of = (...times: number[]) => `OK\n${times.map((time) => `${time}.5 [0 c] "get" "a"\n`).join('')}`;
+  const joined = of(1, 5) + of(2, 6);
+  expect((await readTrace(joined)).requests.map(({ line }) => line)).toEqual([2, 5, 3, 6]);
+  expect((await readTrace(joined, 1, true)).warnings).toEqual([expect.stringMatching(/at line 5.*sorted first/)]);
 });
