@@ -20,15 +20,15 @@ section names other settings.`;
 
 /** Wins and losses alike, with ringshard's defaults. Latency is left out, because it varies severalfold. */
 const README_ROWS: readonly (readonly [title: string, part: PartName, metric: string])[] = [
-  ['a cache of JSON and HTML: misses', 'real-text', 'misses'],
-  ['… CPU time per lookup', 'real-text', 'cpu'],
-  ['a cache of random bytes: misses', 'real', 'misses'],
+  ['misses, with values that compress well', 'real-text', 'misses'],
+  ['misses, with values that do not compress', 'real', 'misses'],
   ['… bytes that had to be loaded again', 'real', 'missed-bytes'],
+  ['CPU time for a page of WordPress', 'sites', 'sites/page'],
+  ['… on three nodes, against a single server', 'sites', 'sites/page/three-nodes'],
   ['memory of an empty server', 'memory', 'memory/plain/0x'],
   ['GET, 50 clients', 'requests', 'plain/GET-p1/per-second'],
   ['… with pipelines of 16', 'requests', 'plain/GET-p16/per-second'],
-  ['SET on three nodes with disks, 50 clients', 'storage', 'disk-3/SET-p1/per-second'],
-  ['… one client', 'storage', 'disk-3/SET-c1/per-second'],
+  ['SET in a store on three nodes, 50 clients', 'storage', 'disk-3/SET-p1/per-second'],
 ];
 
 /** A smaller ratio may be noise. */

@@ -18,7 +18,6 @@ import {
 } from './measured.js';
 import { CURVES, MISSES_TITLE } from './misses-chart.js';
 import { pagesSection } from './pages.js';
-import { PART_NAMES } from './parts.js';
 import { protocolsSection } from './protocols-section.js';
 import {
   CLUSTER_ROWS,
@@ -390,16 +389,17 @@ have 16 B and values 64 B.`,
   );
 }
 
-function originRow(name: string, run: Measured): string {
-  const { cpu, cores, memoryGib, system, node } = run.machine;
-  const machine = [
-    cpu && `${cpu}, ${cores} cores, ${memoryGib} GiB`,
-    system,
-    node && `Node.js ${node}`,
-    peersText(run),
-  ];
-  const how = [`${run.setup}.`, ...run.caveats].join(' ');
-  return `| \`${name}\` | ${run.date}, ${run.commit} | ${machine.filter(Boolean).join('; ') || 'not recorded'} | ${how} |`;
+/** Each machine and version is named once, however many parts have used it. */
+function machineText(runs: readonly Measured[]): string {
+  const list = (texts: readonly (string | undefined)[]): string =>
+    new Intl.ListFormat('en-GB').format(new Set(texts.filter((text) => text !== undefined)));
+  const machines = runs.map(({ machine }) => machine);
+  const hardware = machines.map(
+    ({ cpu, cores, memoryGib, system }) => cpu && `${cpu}, with ${cores} cores, ${memoryGib} GiB and ${system}`,
+  );
+  const peers = runs.flatMap((run) => peersText(run).split(/, | and /)).filter((text) => text !== '');
+  return `The machine: ${list(hardware)}.
+The programs: ${list([...machines.map(({ node }) => node && `Node.js ${node}`), ...peers])}.`;
 }
 
 function methodSection(stored: Stored): string {
@@ -416,12 +416,10 @@ names of those keys, and ZPOPMIN always finds a member. A full cache has ${FULL_
 Without a pipeline the client is often the limit, and CPU time then says more than throughput. It counts all threads of
 a server. The process that a peer forks to rewrite its log counts only in the real cache.
 
-\`npm run bench -- figures --only <part>\` repeats a part in a checkout. To measure your own workload, use
-[the load generator](guide/load.md).
+${machineText(Object.values(stored))}
 
-| part | date, commit | machine and versions | run |
-| --- | --- | --- | --- |
-${PART_NAMES.flatMap((name) => (stored[name] ? originRow(name, stored[name]) : [])).join('\n')}`;
+In a checkout, \`npm run bench -- figures --only <part>\` repeats a part, and \`bench/figures/<part>.json\` has its samples,
+settings, date and commit. To measure your own workload, [replay it](guide/load.md#would-it-help-me).`;
 }
 
 export const SECTIONS: readonly ((stored: Stored) => string)[] = [

@@ -94,7 +94,7 @@ describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README and the f
     for (const name of ['dist', 'node_modules']) symlinkSync(join(ROOT, name), join(folder, name));
     copyFileSync(join(ROOT, 'package.json'), join(folder, 'package.json'));
     for (const port of new Set(withPeerPorts(PAGES).match(PORT))) ports.set(port, await freePort());
-    const line = /^npm ci && (npm start)/.exec(block('# ringshard'))?.[1] as string;
+    const line = /^npm ci && (npm start.*?) +#/.exec(block('# ringshard'))?.[1] as string;
     const variables = { RINGSHARD_PORT: '6379', RINGSHARD_HTTP_PORT: '8080', RINGSHARD_MEMCACHED_PORT: '11211' };
     await serve(line, JSON.parse(onFreePorts(JSON.stringify(variables))));
   });
@@ -119,6 +119,22 @@ describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README and the f
     expect(await runProgram(block('Or start one yourself', 'js'))).toBe('null\n');
   });
 
+  it.skipIf(!isInstalled('redis-server'))('compares a recording on Redis and ringshard', async () => {
+    const [record, start, replay] = PAGES.slice(PAGES.indexOf('## Would it help me?')).match(
+      /(?<=```sh\n)[^`]*/g,
+    ) as string[];
+    const [copy, monitor] = (record as string).replaceAll('-h cache.example', '-p 6379').split('\n');
+    const script = `redis-cli -p 6379 SET copied 1; ${copy}
+${monitor} &
+until grep -qs copied traffic.txt; do redis-cli -p 6379 MGET absent copied; sleep 0.1; done; kill $!
+${start}
+until redis-cli -p 7021 PING && redis-cli -p 7022 PING; do sleep 0.1; done
+${replay}`;
+    const output = await run(script, { RINGSHARD_HTTP_PORT: '0', RINGSHARD_MEMCACHED_PORT: '0' });
+    expect(output).toMatch(/^misses +50\.0 % +50\.0 %/m);
+    expect(output).toMatch(/^resident memory +[\d.]+ MiB +[\d.]+ MiB/m);
+  });
+
   it.each(['A cache', 'A store'])('%s starts on three nodes with one list', async (kind) => {
     const title = `## ${kind} on three nodes`;
     const output = await run(withPeerPorts(block(title)), { RINGSHARD_HTTP_PORT: '0', RINGSHARD_MEMCACHED_PORT: '0' });
@@ -140,7 +156,7 @@ describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README and the f
   });
 
   it.concurrent("keeps data over a restart with the systemd unit's command and configuration", async () => {
-    const copied = block('**In production**').match(/examples\/\S+/g) ?? [];
+    const copied = block('**As a store**').match(/examples\/\S+/g) ?? [];
     const [conf, unit] = copied.map(read) as [string, string];
     const [port, httpPort] = [await freePort(), await freePort()];
     const state = `/var/lib/${/^StateDirectory=(.*)/m.exec(unit)?.[1]}`;

@@ -27,12 +27,15 @@ export const keysOf = ({ resident }: Options): number => 200 * resident;
 
 export function commandsOf(options: Options, peers: Peers): ServerCommand[] {
   const { resident, log, servers, values } = options;
-  // Under Zipf's law LFU is the peers' best policy. They would compress random values in vain.
-  const limit = ['--maxmemory', `${resident}mb`, '--maxmemory-policy', 'allkeys-lfu'];
+  // LRU is the default of `ringshard cache`, and under Zipf's law LFU is the peers' best policy. They would compress random
+  // values in vain.
+  const limit = ['--maxmemory', `${resident}mb`, '--maxmemory-policy'];
   const builds = buildCommands({ baseline: options.baseline && resolve(options.baseline, 'dist/main.js') }, 1);
   return [
-    ...builds.map((build) => ({ ...build, args: [...build.args, ...limit] })),
-    ...peers.redisPeers.map((peer) => redisCommand(peer, [...limit, '--rdbcompression', values ? 'yes' : 'no'])),
+    ...builds.map((build) => ({ ...build, args: [...build.args, ...limit, 'allkeys-lru'] })),
+    ...peers.redisPeers.map((peer) =>
+      redisCommand(peer, [...limit, 'allkeys-lfu', '--rdbcompression', values ? 'yes' : 'no']),
+    ),
     ...(MEMCACHED in peers.versions ? [memcachedCommand(resident)] : []),
   ]
     .filter(({ name }) => name === BASELINE || servers.includes(name))

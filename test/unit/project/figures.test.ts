@@ -62,5 +62,5 @@ it('leads with the real cache, shows its caveats, and leaves out what is not sto
   const page = documents['docs/performance.md'];
   expect(page?.match(/(?<=^## ).*/gm)).toEqual(['A real cache', 'One node', 'The floor', 'Method']);
   expect(page).toContain('| 300 us | 200 us | 400 us | 100 us |\n\nThe generator was late.');
-  expect(documents['README.md']).toContain('| a cache of random bytes: misses | **15 %** | 20 % |\n');
+  expect(documents['README.md']).toContain('| misses, with values that do not compress | **15 %** | 20 % |\n');
 });
