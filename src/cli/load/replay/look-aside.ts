@@ -4,11 +4,9 @@
  */
 import { isWord } from '../../../config/commands/find-keys.js';
 import type { Expiry } from '../plan/workload.js';
-import { ANY_SIZE, type TraceRequest, UNKNOWN_SIZE } from '../trace/request.js';
+import { ANY_SIZE, FILL_SECONDS, type TraceRequest, UNKNOWN_SIZE } from '../trace/request.js';
 import { Field, History, hashOf } from './history.js';
 
-/** A write counts as the fill of a read if it follows within this many recorded seconds. */
-const FILL_SECONDS = 10;
 /** Another kind of read belongs to a miss if it follows this soon, as PTTL follows GET, and CACHE.LEASE follows CACHE.GET. */
 const SAME_LOOKUP_SECONDS = 0.25;
 
@@ -131,8 +129,8 @@ export class LookAside {
   }
 
   /** A read of MONITOR has the size of the value that it must have found. */
-  #sizeOfUnknown({ words, time }: TraceRequest, hash: number, entry: number): number {
-    if (words === undefined) return UNKNOWN_SIZE;
+  #sizeOfUnknown({ words, time, precedesWrite }: TraceRequest, hash: number, entry: number): number {
+    if (words === undefined || precedesWrite === true) return UNKNOWN_SIZE;
     const size = this.#history.get(entry, Field.size) - 1;
     const expiresAt = this.#history.get(entry, Field.expiresAt);
     if (size >= 0) return expiresAt === 0 || time < expiresAt ? size : UNKNOWN_SIZE;

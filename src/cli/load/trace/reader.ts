@@ -7,6 +7,7 @@ import type { TracePart } from './file.js';
 import { monitorParser } from './monitor.js';
 import { Omissions } from './omissions.js';
 import { type LineParser, type RequestSink, TraceError, type TraceRequest } from './request.js';
+import { Upcoming } from './upcoming.js';
 
 /** Parts that are asked for before they are needed. */
 const PARTS_AHEAD = 8;
@@ -32,7 +33,7 @@ export class TraceReader implements RequestSink {
   /** The lines' numbers in the file, if it has been sorted. */
   #numbers: Uint32Array | undefined;
   #hasEnded = false;
-  #ready = new Fifo<TraceRequest>();
+  #ready: Upcoming;
   /** The requests so far that have the same whole second as their time. */
   #second: TraceRequest[] = [];
   #secondBytes = 0;
@@ -41,6 +42,7 @@ export class TraceReader implements RequestSink {
   /** Each call of `askForPart` must be answered by one of `receive`. */
   constructor(trace: Trace, askForPart: () => void) {
     this.#trace = trace;
+    this.#ready = new Upcoming(trace.format.kind === 'monitor');
     this.#parse = trace.format.kind === 'csv' ? csvParser(trace.format, this) : monitorParser(trace.speed ?? 1, this);
     this.#askForPart = askForPart;
     for (let i = 0; i < PARTS_AHEAD; i++) askForPart();
@@ -56,7 +58,7 @@ export class TraceReader implements RequestSink {
 
   /** The next request. Undefined at the end, and while its text has not arrived. */
   peek(): TraceRequest | undefined {
-    while (this.#ready.size === 0 && this.#readLine());
+    while (this.#ready.wantsMore && this.#readLine());
     return this.#ready.first;
   }
 
@@ -70,7 +72,7 @@ export class TraceReader implements RequestSink {
   /** Ends the trace before the request of `peek`. */
   abort(failure: string): void {
     this.#end(failure);
-    this.#ready = new Fifo();
+    this.#ready = new Upcoming(false);
   }
 
   add(request: TraceRequest): void {

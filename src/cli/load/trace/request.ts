@@ -26,6 +26,9 @@ export const ANY_SIZE = -1;
 /** The size of a read that the trace does not tell, such as one that missed. */
 export const UNKNOWN_SIZE = -2;
 
+/** A write counts as the fill of a read if it follows within this many recorded seconds. */
+export const FILL_SECONDS = 10;
+
 /** All texts of a trace have one byte per character. */
 export interface TraceRequest {
   readonly line: number;
@@ -45,6 +48,8 @@ export interface TraceRequest {
   readonly weight: number;
   /** It is a write that replies with the old value, and so hits or misses too. */
   readonly returnsOld?: boolean;
+  /** It is a GET that needs no fill, because the trace stores its key next. */
+  precedesWrite?: boolean;
 }
 
 /** Receives the requests of a line. */
