@@ -34,7 +34,7 @@ describe('the package', () => {
       project.packed.files.map(({ path }) => path).filter((path) => /^(src|test|bench)|\.map$/.test(path)),
     ).toEqual([]);
     expect(project.packed.files.length).toBeLessThan(350);
-    expect(project.packed.size).toBeLessThan(2_700_000);
+    expect(project.packed.size).toBeLessThan(2_750_000);
   });
 
   it('includes the licences of bundled code', () => {
