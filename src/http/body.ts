@@ -61,11 +61,11 @@ export function readBody(
       isWhole = true;
       resolve(chunks.length === 1 ? (chunks[0] as Buffer) : slices.run(joined(chunks, length)));
     });
-    req.on('error', reject);
-    req.on('close', () => {
+    const onEnded = (): void => {
       // Only create the error when needed: it costs a tenth of a short request's time.
       if (!isWhole) reject(new Problem(400, 'the request has not come in full'));
-    });
+    };
+    req.on('error', onEnded).on('close', onEnded);
   });
 }
 

@@ -69,7 +69,7 @@ export class HttpService {
   #addresses: readonly Address[] = [];
   #secureAddresses: readonly Address[] = [];
   #upstashAddresses: readonly Address[] = [];
-  /** The response to each connection's latest request. */
+  /** The response to each connection's latest request, until it has been sent. */
   readonly #last = new WeakMap<Socket, ServerResponse>();
   /** Responses in progress. Excludes pipelined requests that are still queued. */
   readonly #open = new Map<ServerResponse, Protocol>();
@@ -158,6 +158,11 @@ export class HttpService {
     };
     const listener = createServer(options, (req, res) => this.#serve(req, res, protocol));
     listener.maxHeadersCount = MAX_HEADERS;
+    // `close` calls this too. Node takes a connection for idle while its response is still being sent.
+    const closeIdle = listener.closeIdleConnections.bind(listener);
+    listener.closeIdleConnections = () => {
+      if (![...this.#open.keys()].some(({ writableEnded }) => writableEnded)) closeIdle();
+    };
     this.#limit(listener, this.#plainPort(listener, protocol));
     listener.on('checkContinue', (req: IncomingMessage, res: ServerResponse) => {
       expectBody(req, res);
@@ -212,16 +217,23 @@ export class HttpService {
   }
 
   #serve(req: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
-    // Pipelined requests run one at a time, so that each sees the effects of the earlier ones.
+    // Pipelined requests run one at a time, so that each sees the effects of the earlier ones, and a client
+    // that does not read makes the server hold only one response.
     const before = this.#last.get(req.socket);
     this.#last.set(req.socket, res);
-    if (before === undefined || before.writableEnded) this.#route(req, res, protocol);
+    if (before === undefined) this.#route(req, res, protocol);
     else before.once('close', () => this.#route(req, res, protocol));
   }
 
   #route(req: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
+    const { socket } = req;
+    // Nobody would learn the outcome, and before Node.js 24 the response would never close.
+    if (socket.destroyed || socket.writableEnded) return;
     this.#open.set(res, protocol);
-    res.once('close', () => this.#open.delete(res));
+    res.once('close', () => {
+      this.#open.delete(res);
+      if (this.#last.get(socket) === res) this.#last.delete(socket);
+    });
     protocol.serve(req, res).catch((error: unknown) => this.#fail(error, req, res, protocol));
   }
 

@@ -196,6 +196,7 @@ export class PlainConnection implements Outlet {
 
   /** For shutdown. Leaves an incomplete request to `node:http`, and closes a connection that is owed nothing. */
   windDown(): void {
+    if (this.#output.writableLength !== 0) return;
     if (this.#patience !== undefined) this.#handOver();
     else if (this.#response?.writableEnded ?? this.#unread === NOTHING) this.destroy();
   }
