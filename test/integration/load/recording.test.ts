@@ -60,7 +60,17 @@ const MEMCACHED = [
   ...['set % 0 0', 'set % 0 -1', 'add % 0 4102444', 'replace % 0 3600', 'append % 0 0', 'prepend % 0 0'].map(
     (line) => `${line} 1\r\n7`,
   ),
-  ...['cas % 0 0 1 5\r\n7', 'mg % v', 'mg % T3600', 'ms % 1 T3600\r\n7', 'ms % 1 MR\r\n7', 'md %', 'md % I', 'ma % N0'],
+  ...[
+    'cas % 0 0 1 5\r\n7',
+    'mg % v',
+    'mg %n v N3600',
+    'mg % T3600',
+    'ms % 1 T3600\r\n7',
+    'ms % 1 MR\r\n7',
+    'md %',
+    'md % I',
+    'ma % N0',
+  ],
 ];
 
 const VISITS: Record<string, Visit> = {
@@ -69,13 +79,14 @@ const VISITS: Record<string, Visit> = {
   other: typed('SET % $ GET', 'MGET % %0', 'EXISTS % %0', 'GETDEL %', 'TTL %', 'TYPE %', 'STRLEN %', 'DIGEST %'),
   fields: typed('HSET % a $', 'HGET % b', 'HMGET % b c', 'HMGET % a b', 'HGETALL %', 'HEXISTS % b', 'HSCAN % 0'),
   list: typed('RPUSH % $', 'LRANGE % 0 -1', 'LRANGE % 9 9', 'LLEN %', 'LPOP %'),
-  set: typed('SADD % $', 'SMEMBERS %', 'SISMEMBER % b', 'SPOP %'),
+  set: typed('SADD % $', 'SMEMBERS %', 'SUNION % %0', 'SISMEMBER % b', 'SPOP %'),
   sorted: typed('ZADD % 0 a', 'ZSCORE % a', 'ZRANK % a', 'ZRANGE % 0 -1', 'UNLINK %'),
   stream: typed('XADD % * a $', 'XLEN %', 'XRANGE % - +'),
   json: typed('JSON.SET % . {"a":1}', 'JSON.GET %', 'JSON.TYPE %', 'JSON.DEL %'),
   script: ({ redis }, key) =>
     redis.eval("return redis.call('get', KEYS[1]) or redis.call('set', KEYS[1], 'a')", 1, key),
   transaction: ({ redis }, key) => redis.multi().get(key).incr(key).exec(),
+  leased: typed('CACHE.SET % $', 'CACHE.LEASE % 3600000', 'CACHE.GET %', 'CACHE.GET %', 'DEL %'),
   invalidation: ({ cache }, key) => cache.invalidate([key.slice(-1)]),
 };
 

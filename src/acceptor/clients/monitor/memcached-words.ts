@@ -4,6 +4,7 @@ import {
   MC_BITS,
   MC_DELTA,
   MC_DOWN,
+  MC_MAKE,
   MC_MODE,
   MC_RELATIVE_MAX,
   MC_TIME,
@@ -42,13 +43,18 @@ export function memcachedWords(
   return [isDown ? 'decr' : 'incr', key, String(view.getBigUint64(MC_DELTA, true))];
 }
 
-/** The words after the value of a storage command, as options of Redis's SET: what a replay cannot tell from its name. */
+/** The words at the end of the line, as options of Redis's SET: what a replay cannot tell from a write's name. */
 export function memcachedOptions({ name }: Command, options: Uint8Array): readonly string[] {
-  if (!name.endsWith('|store') || name.startsWith('mc|meta|')) return [];
+  const isDelta = name.endsWith('|delta');
+  if (!(isDelta || name.endsWith('|store')) || name.startsWith('mc|meta|')) return [];
   const view = new DataView(options.buffer, options.byteOffset, options.byteLength);
+  const expiry = expiryWords(view.getInt32(MC_TIME, true));
+  if (isDelta) return (view.getUint32(MC_BITS, true) & MC_MAKE) === 0 ? [] : ['NX', ...expiry];
   const mode = view.getUint32(MC_MODE, true);
-  const time = view.getInt32(MC_TIME, true);
-  if (mode === MODE_APPEND || mode === MODE_PREPEND) return ['XX'];
+  return mode === MODE_APPEND || mode === MODE_PREPEND ? ['XX'] : expiry;
+}
+
+function expiryWords(time: number): string[] {
   if (time === 0) return [];
   return time < 0 ? ['EXAT', '1'] : [time > MC_RELATIVE_MAX ? 'EXAT' : 'EX', String(time)];
 }

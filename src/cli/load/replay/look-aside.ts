@@ -66,6 +66,7 @@ export class LookAside {
 
   /** For a read that is never filled. Returns whether it counts as a hit. */
   onRead(request: TraceRequest, exists: boolean, isMeasured: boolean): boolean {
+    if (request.isLeased === true) return true;
     const hash = hashOfFirst(request);
     const entry = this.#history.find(hash);
     const before = this.#lastRead(entry, request.time, SAME_LOOKUP_SECONDS);

@@ -11,7 +11,7 @@ import {
 import { MAX_LINE_BYTES } from '../plan/limits.js';
 import type { Plan } from '../plan/plan.js';
 import type { Trace } from '../plan/trace.js';
-import { type Action, isLookup, TraceError, type TraceRequest } from '../trace/request.js';
+import { type Action, isLookup, probeOf, TraceError, type TraceRequest } from '../trace/request.js';
 import type { LoadEngine, RequestSource } from '../worker/load-engine.js';
 import { type Encoded, type Encoder, encodeCommand, encoderOf } from './encode.js';
 import { KeyOrder, type Lane, NO_LINK, type Ordered } from './key-order.js';
@@ -233,9 +233,9 @@ export class Sender implements RequestSource {
   /** Returns whether another request follows: a fill, or the question whether the key exists. */
   #onEmpty(job: Job): boolean {
     const { action, keys, words } = job.request;
-    // An empty reply may only lack a field. Unlike EXISTS, this command counts as no lookup at the server.
-    if (action === 'read')
-      return words?.[0] !== 'GET' && this.#setEncoded(job, action, NO_VALUE, ['MEMORY', 'USAGE', keys[0] as string]);
+    // Any other empty reply may only lack a field.
+    const isClear = words?.[0] === 'GET' || words?.[0] === 'MEMORY';
+    if (action === 'read') return !isClear && this.#setEncoded(job, action, NO_VALUE, probeOf(keys[0] as string));
     const value = this.#lookAside.onMiss(job.request, job.isMeasured);
     if (job.isMeasured) this.#countRead(COUNT_MISSES, COUNT_MISSED_BYTES, value?.size ?? 0);
     return value !== undefined && this.#setEncoded(job, 'set', value);

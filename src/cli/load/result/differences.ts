@@ -146,9 +146,9 @@ function secondsOf({ series }: LoadResult, second: NonNullable<ComparedMetric['s
 }
 
 function remarksOn(before: LoadResult, after: LoadResult): string[] {
-  const warnings = new Set([before, after].flatMap(({ trace }) => trace?.warnings ?? []));
-  const remarks = [...warnings].map((warning) => `The replay differs from the recording: ${warning}`);
+  const remarks: string[] = [];
   for (const [which, run] of [['first', before] as const, ['second', after] as const]) {
+    remarks.push(...(run.trace?.warnings ?? []).map((warning) => `In the ${which} run, ${warning}`));
     if (run.end === 'failed') remarks.push(`The ${which} run failed: ${run.failure ?? 'it could not go on'}`);
     if (run.end === 'interrupted') remarks.push(`The ${which} run was interrupted after ${run.seconds.toFixed(1)} s`);
     if (run.totals.succeeded === 0) remarks.push(`The ${which} run has no successful reply`);

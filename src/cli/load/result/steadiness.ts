@@ -13,8 +13,9 @@ const CHANCE = 4;
 /** The median latency of fewer requests a second is itself unsteady. */
 const LATENCY_RATE_MIN = 20;
 
-/** One line for each sign. There are none for a short run, or for a rate that changes on purpose. */
-export function unsteadiness({ series }: Pick<LoadResult, 'series'>): string[] {
+/** One line for each sign. There are none for a short run, a replay, or for a rate that changes on purpose. */
+export function unsteadiness({ series, trace }: Pick<LoadResult, 'series' | 'trace'>): string[] {
+  if (trace !== undefined) return [];
   const points = series.filter(({ seconds }) => seconds > 0.9);
   const offered = points.map((point) => (point.offered ?? 0) / point.seconds);
   if (

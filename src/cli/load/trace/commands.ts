@@ -7,7 +7,7 @@ import { type Command, commandByName, subcommandByName } from '../../../config/c
 import { rewriteExpiry } from './expiry.js';
 import { Leases } from './leases.js';
 import { APPEND_IF_EXISTS, fromMemcached } from './memcached.js';
-import { type Action, type RequestSink, type TraceRequest, UNKNOWN_SIZE } from './request.js';
+import { type Action, isLookup, probeOf, type RequestSink, type TraceRequest, UNKNOWN_SIZE } from './request.js';
 
 /** The commands whose effect on a string the replay follows. */
 const ACTIONS: ReadonlyMap<string, Action> = new Map(
@@ -73,7 +73,10 @@ export class RecordedCommands {
   }
 
   add(recorded: string[], origin: Origin): void {
-    const words = fromMemcached(recorded) ?? recorded;
+    for (const words of fromMemcached(recorded) ?? [recorded]) this.#translate(words, origin);
+  }
+
+  #translate(words: string[], origin: Origin): void {
     const name = (words[0] ?? '').toLowerCase();
     const key = words[1];
     if (key === undefined) {
@@ -84,16 +87,19 @@ export class RecordedCommands {
       for (const one of words.slice(1)) this.#addCommand([single, one], { ...origin, weight: one.length });
     } else if (name === 'append' && words[3] === 'XX') {
       this.#addRequest('inspect', [key], ['EVAL', APPEND_IF_EXISTS, '1', ...words.slice(1, 3)], origin);
-    } else if (name === 'cache.lease') {
-      this.#leases.note(words, origin.database, 1);
-      // It usually repeats a CACHE.GET that has missed, so it needs no fill of its own.
-      this.#addRequest('read', [key], ['GET', key], origin);
-    } else if (name === 'cache.get' || name === 'cache.blease') {
-      if (name === 'cache.blease') this.#leases.note(words, origin.database, 2);
-      this.#addCommand(['GET', key], origin);
+    } else if (name === 'cache.get' || name === 'cache.lease' || name === 'cache.blease') {
+      this.#addCacheRead(name, words, origin);
     } else {
-      this.#addCommand(name === 'cache.set' ? this.#leases.store(words, origin.database) : words, origin);
+      if (name === 'cache.release') this.#leases.end(key, origin);
+      this.#addCommand(name === 'cache.set' ? this.#leases.store(words, origin) : words, origin);
     }
+  }
+
+  #addCacheRead(name: string, words: readonly string[], origin: Origin): void {
+    const key = words[1] as string;
+    // CACHE.LEASE usually repeats a CACHE.GET that has missed, so it needs no fill of its own.
+    this.#addRequest(name === 'cache.lease' ? 'read' : 'get', [key], ['GET', key], origin);
+    if (name !== 'cache.get') this.#leases.note(words, origin, name === 'cache.lease' ? 1 : 2);
   }
 
   #addCommand(words: string[], origin: Origin): void {
@@ -107,15 +113,26 @@ export class RecordedCommands {
       this.#sink.skip(name.toUpperCase(), matters);
       return;
     }
-    const reading = keys.length === 1 ? 'read' : 'inspect';
-    this.#addRequest(ACTIONS.get(name) ?? (command.flags.has('readonly') ? reading : 'change'), keys, words, origin);
+    const isReading = command.flags.has('readonly');
+    if (isReading && keys.length > 1) this.#addWideRead(keys, words, origin);
+    else this.#addRequest(ACTIONS.get(name) ?? (isReading ? 'read' : 'change'), keys, words, origin);
   }
 
-  #addRequest(action: Action, keys: string[], words: string[], { line, time, database, weight }: Origin): void {
+  /** The reply of a command such as SUNION does not tell which keys exist. */
+  #addWideRead(keys: string[], words: string[], origin: Origin): void {
+    this.#addRequest('inspect', keys, words, origin);
+    for (const key of keys) this.#addRequest('read', [key], probeOf(key), { ...origin, weight: key.length });
+  }
+
+  #addRequest(given: Action, keys: string[], words: string[], origin: Origin): void {
+    const { line, time, database, weight } = origin;
     const name = (words[0] as string).toLowerCase();
+    if (given === 'set' || given === 'delete') for (const key of keys) this.#leases.end(key, origin);
+    const isLeased = isLookup(given) && this.#leases.has(keys[0] as string, origin);
+    const action = isLeased ? 'read' : given;
     const ttl = rewriteExpiry(name, words, time, this.#speed);
     const size = action === 'set' ? sizeOf(name, words) : UNKNOWN_SIZE;
     const returnsOld = returnsOldValue(name, words);
-    this.#sink.add({ line, time, action, keys, database, size, ttl, words, weight, returnsOld });
+    this.#sink.add({ line, time, action, keys, database, size, ttl, words, weight, returnsOld, isLeased });
   }
 }

@@ -2,6 +2,7 @@
 import { MAX_VALUE_BYTES } from '../plan/template.js';
 import type { CsvFormat } from '../plan/trace.js';
 import { cellsOf, isComment, isEmptyRow } from './cells.js';
+import { doubtsOf } from './doubts.js';
 import {
   type Action,
   ANY_SIZE,
@@ -38,27 +39,45 @@ const DECIMAL = /^\+?(\d+([.,]\d*)?|\.\d+)(e[+-]?\d+)?$/i;
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(?:[.,](\d+))? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?$/i;
 /** As in `04/Mar/2030:10:00:04 +0000` of an access log, and `Mar 4, 2030 @ 10:00:04.500` of Kibana. */
 const NAMED_DAY = /^\[?(\d\d\/[a-z]{3}\/\d{4}|[a-z]{3} \d\d?, \d{4})(?::| @ |,? )(.*?)\]?$/i;
+/** As milliseconds, these digits would be after the year 2600. */
+const COMPACT_TIME = /^(20\d\d)(0[1-9]|1[0-2])([0-3]\d)([0-2]\d)([0-5]\d)([0-5]\d)$/;
 /** What programs write for a missing number. */
 const NOTHING = /^(|-|null|nil|none|nan|n\/?a|\\N)$/i;
 
 export function csvParser(format: CsvFormat, sink: RequestSink): LineParser {
   const { columns, timeUnit, ttlUnit, ttlMax } = format;
-  return (text, line) => {
-    const cells = rowOf(text, format);
-    if (cells === undefined) return;
-    const key = cells[columns.key] ?? '';
-    if (key === '') throw new TraceError('the key is empty');
+  const addRow = (cells: readonly string[], line: number, weight: number): void => {
+    const key = readKey(cells, format);
     const operation = cellAt(cells, columns.operation) ?? 'get';
     const action = readAction(operation);
-    if (action === undefined) return sink.skip(operation.toUpperCase());
+    if (action === undefined) {
+      sink.skip(operation.toUpperCase());
+      return;
+    }
     const size = readSize(cellAt(cells, columns.size), action);
     const time = readTime(cellAt(cells, columns.time) ?? '0', timeUnit);
     const given = readTtl(cellAt(cells, columns.ttl) ?? '0') / ttlUnit;
     const ttl = given > ttlMax ? ttlUntil(given, time, sink) : given;
-    if (size > MAX_VALUE_BYTES) return sink.skip('values over 16 MiB');
-    for (let left = readCount(cellAt(cells, columns.count)); left > 0; left--)
-      sink.add({ line, time, action, keys: [key], database: 0, size, ttl, words: undefined, weight: text.length });
+    for (let left = readCount(cellAt(cells, columns.count)); left > 0; left--) {
+      if (size > MAX_VALUE_BYTES) sink.skip('values over 16 MiB');
+      else sink.add({ line, time, action, keys: [key], database: 0, size, ttl, words: undefined, weight });
+    }
   };
+  let rows = 0;
+  return (text, line) => {
+    const cells = rowOf(text, format);
+    if (cells === undefined) return;
+    if (rows++ === 0) for (const doubt of doubtsOf(format, cells)) sink.warn(doubt);
+    addRow(cells, line, text.length);
+  };
+}
+
+function readKey(cells: readonly string[], { names, columns }: CsvFormat): string {
+  const key = cells[columns.key] ?? '';
+  if (key === '') throw new TraceError('the key is empty');
+  if (names.length > 1 && names.every((name) => cells.includes(name)))
+    throw new TraceError('this is another header: joined files need their columns in the same order and form');
+  return key;
 }
 
 /** Undefined if the trace has no such column. */
@@ -111,7 +130,8 @@ export function actionOf(text: string): Action | undefined {
 }
 
 /** In seconds, or NaN. A time without a zone is taken as UTC, since only differences matter. */
-export function timeOf(text: string, unit: number): number {
+export function timeOf(cell: string, unit: number): number {
+  const text = cell.length === 14 ? cell.replace(COMPACT_TIME, '$1-$2-$3 $4:$5:$6') : cell;
   const number = decimalOf(text);
   if (!Number.isNaN(number)) return number / unit;
   const [, day, clock, fraction = '0', zone = 'Z'] = ISO_TIME.exec(text.replace(NAMED_DAY, withIsoDay)) ?? [];

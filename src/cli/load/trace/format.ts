@@ -43,6 +43,7 @@ const NAMES: Readonly<Record<Column, readonly string[]>> = {
     'requesturi',
     'requesturl',
     'urlpath',
+    'uripath',
     'path',
     'id',
   ],
@@ -83,7 +84,7 @@ export function formatOf(head: string): TraceFormat {
   const monitor = lines.findIndex(isMonitorLine);
   if (monitor >= 0) return { kind: 'monitor', newline, preamble: lines.slice(0, monitor).findLastIndex(isOk) + 1 };
   const first = lines.findIndex((line) => !/^("?sep=|[\s,;|]*$)/.test(line) && !isComment(line) && !isOk(line));
-  const named = withHeader(lines, first);
+  const named = lines[first]?.startsWith('{"') ? undefined : withHeader(lines, first);
   if (named !== undefined) return { ...named, newline };
   const line = lines[first];
   if (line === undefined) throw new TraceError('it has no requests');
@@ -92,9 +93,14 @@ export function formatOf(head: string): TraceFormat {
   const areKeys = !/[\s,;|\0]/.test(line.trim()) && !lines.some(withoutHeader);
   const format = areKeys ? csvFormat('\t', ['key']) : withoutHeader(line);
   if (format !== undefined) return { ...format, newline, preamble: first };
-  throw new TraceError(
-    `line ${first + 1}: ${quoted(line)} is neither MONITOR's output nor a row of Twitter's columns. Other CSV needs a header that names a key column, such as time,key,size,operation,ttl`,
-  );
+  throw new TraceError(`line ${first + 1}: ${quoted(line)} ${whyUnreadable(line)}`);
+}
+
+function whyUnreadable(line: string): string {
+  if (/^(NOAUTH|WRONGPASS|NOPERM) /.test(line))
+    return 'is a refusal of MONITOR: give redis-cli a password in REDISCLI_AUTH';
+  if (/^\[?\{"/.test(line)) return 'is JSON: convert it to CSV, with a header such as time,key,size,operation,ttl';
+  return "is neither MONITOR's output nor a row of Twitter's columns. Other CSV needs a header that names a column key, url or path, such as time,key,size,operation,ttl";
 }
 
 /** The reply to MONITOR itself. */
@@ -136,7 +142,10 @@ function withoutHeader(line: string): CsvFormat | undefined {
 /** `row` is the first one, whose time may show the unit. */
 function csvFormat(separator: string, names: readonly string[], row = ''): CsvFormat {
   const plain = names.map((name) => name.toLowerCase().replace(/[^a-z0-9]/g, ''));
-  const [time, timeUnit] = timeColumn(plain, NAMES.time);
+  const cells = tryCells(row, separator);
+  // Beside a date, a column such as `time_ms` is how long the request took.
+  const dated = plain.map((name, at) => (/:/.test(cells[at] ?? '') && timeOf(cells[at] ?? '', 1) >= 0 ? name : ''));
+  const [time, timeUnit] = timeColumn(dated.some((name) => NAMES.time.includes(name)) ? dated : plain, NAMES.time);
   const [ttl, ttlUnit = 1] = timeColumn(plain, NAMES.ttl);
   const first = (wanted: readonly string[]): number =>
     wanted.map((name) => plain.indexOf(name)).find((at) => at >= 0) ?? -1;
@@ -144,12 +153,12 @@ function csvFormat(separator: string, names: readonly string[], row = ''): CsvFo
   const columns = {
     time,
     key: first(NAMES.key),
-    size: first([...sizes, 'valuebytes', 'bytes', 'bodybytessent']),
+    size: first([...sizes, 'valuebytes', 'bytes', 'bodybytessent', 'httpresponsebodybytes']),
     operation: first(NAMES.operation),
     ttl,
     count: first(NAMES.count),
   };
-  const unit = timeUnit ?? unitOfUnixTime(Number(tryCells(row, separator)[time]));
+  const unit = timeUnit ?? unitOfUnixTime(Number(cells[time]));
   const hasKeySize = plain[columns.key + 1] === 'keysize';
   return { kind: 'csv', separator, names, columns, timeUnit: unit, ttlUnit, ttlMax: ttlMaxOf(plain[ttl]), hasKeySize };
 }

@@ -1,4 +1,5 @@
 /** Rewrites the CACHE commands without their leases, whose recorded tokens mean nothing to another server. */
+import type { TraceRequest } from './request.js';
 
 /** The oldest lease is forgotten beyond this number. A load that has failed leaves one. */
 const LEASES_MAX = 10_000;
@@ -6,26 +7,42 @@ const LEASES_MAX = 10_000;
 const indexOf = (words: readonly string[], option: string, from: number): number =>
   words.findIndex((word, at) => at >= from && word.toUpperCase() === option);
 
+interface Lease {
+  readonly tags: readonly string[];
+  /** In recorded seconds. */
+  readonly endsAt: number;
+}
+
+type Origin = Pick<TraceRequest, 'database' | 'time'>;
+
 export class Leases {
-  /** The tags of each lease that has been asked for, by database and key. */
-  readonly #tags = new Map<string, readonly string[]>();
+  /** By database and key. */
+  readonly #open = new Map<string, Lease>();
 
   /** For CACHE.LEASE and CACHE.BLEASE. `periods` is how many numbers precede the tags. */
-  note(words: readonly string[], database: number, periods: number): void {
-    const isStrict = words[2]?.toUpperCase() === 'STRICT';
-    if (this.#tags.size === LEASES_MAX) this.#tags.delete(this.#tags.keys().next().value as string);
-    this.#tags.set(`${database} ${words[1]}`, words.slice(2 + Number(isStrict) + periods));
+  note(words: readonly string[], origin: Origin, periods: number): void {
+    if (this.has(words[1] as string, origin)) return;
+    const at = words[2]?.toUpperCase() === 'STRICT' ? 3 : 2;
+    const lease = { tags: words.slice(at + periods), endsAt: origin.time + Number(words[at]) / 1000 };
+    if (this.#open.size === LEASES_MAX) this.#open.delete(this.#open.keys().next().value as string);
+    this.#open.set(`${origin.database} ${words[1]}`, lease);
+  }
+
+  has(key: string, { database, time }: Origin): boolean {
+    return this.#open.size !== 0 && time < (this.#open.get(`${database} ${key}`)?.endsAt ?? 0);
+  }
+
+  end(key: string, { database }: Origin): void {
+    if (this.#open.size !== 0) this.#open.delete(`${database} ${key}`);
   }
 
   /** A CACHE.SET with the tags of its lease. It becomes a SET, which any server has, if it needs no more. */
-  store(words: readonly string[], database: number): string[] {
-    const id = `${database} ${words[1]}`;
+  store(words: readonly string[], { database }: Origin): string[] {
     const tagsAt = indexOf(words, 'TAGS', 3);
     const head = words.slice(0, tagsAt < 0 ? undefined : tagsAt);
     const leaseAt = indexOf(head, 'LEASE', 3);
-    const leased = leaseAt < 0 ? undefined : this.#tags.get(id);
+    const leased = leaseAt < 0 ? undefined : this.#open.get(`${database} ${words[1]}`)?.tags;
     const tags = tagsAt < 0 ? (leased ?? []) : words.slice(tagsAt + 1);
-    this.#tags.delete(id);
     if (leaseAt >= 0) head.splice(leaseAt, 2);
     if (tags.length !== 0) return [...head, 'TAGS', ...tags];
     return head.slice(3).every((word) => /^([ep]x(at)?|\d+)$/i.test(word)) ? head.with(0, 'SET') : head;

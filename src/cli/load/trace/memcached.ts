@@ -34,36 +34,37 @@ function touch(key: string, exptime: string): string[] {
 /** memcached's counters, unlike Redis's, are not created by an increment. Their values change no hit. */
 const increment = (key: string): string[] => ['SET', key, '1', 'XX', 'KEEPTTL'];
 
-function fromMeta([name, key = '', flags = '', value = '']: Words): string[] {
+function fromMeta([name, key = '', flags = '', value = '']: Words): string[][] {
   const given = new Map(flags.split(' ').map((flag) => [flag[0], flag.slice(1)]));
   const exptime = given.get('T');
-  if (name === 'mg') return exptime === undefined ? ['GET', key] : getAndTouch(key, exptime);
-  if (name === 'ma') return given.has('N') ? ['SET', key, '1', 'NX', ...expiryOf(given.get('N'))] : increment(key);
+  const created = given.has('N') ? [store('add', key, '1', expiryOf(given.get('N')))] : [];
+  if (name === 'mg') return [exptime === undefined ? ['GET', key] : getAndTouch(key, exptime), ...created];
+  if (name === 'ma') return [created[0] ?? increment(key)];
   // These flags keep the key.
-  if (name === 'md') return given.has('I') || given.has('x') ? store('append', key, '', []) : ['DEL', key];
+  if (name === 'md') return [given.has('I') || given.has('x') ? store('append', key, '', []) : ['DEL', key]];
   const mode = META_MODES[given.get('M')?.toUpperCase() ?? ''] ?? (given.has('C') ? 'cas' : 'set');
-  return store(mode, key, value, expiryOf(exptime));
+  return [store(mode, key, value, expiryOf(exptime))];
 }
 
 /** Undefined if the words are no memcached request, or mean the same in Redis. APPEND may get the option XX. */
-export function fromMemcached(words: Words): string[] | undefined {
+export function fromMemcached(words: Words): string[][] | undefined {
   const [name, key, third] = words;
   if (key === undefined) return undefined;
-  if (name === 'delete') return ['DEL', key];
+  if (name === 'delete') return [['DEL', key]];
   if (third === undefined) return undefined;
   switch (name) {
     case 'add':
     case 'replace':
     case 'cas':
     case 'prepend':
-      return store(name, key, third, words.slice(3));
+      return [store(name, key, third, words.slice(3))];
     case 'gat':
-      return getAndTouch(key, third);
+      return [getAndTouch(key, third)];
     case 'touch':
-      return words.length === 3 && /^-?\d+$/.test(third) ? touch(key, third) : undefined;
+      return words.length === 3 && /^-?\d+$/.test(third) ? [touch(key, third)] : undefined;
     case 'incr':
     case 'decr':
-      return increment(key);
+      return [words[3] === 'NX' ? store('add', key, '1', words.slice(4)) : increment(key)];
     case 'mg':
     case 'ms':
     case 'md':

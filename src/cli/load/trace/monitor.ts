@@ -38,6 +38,7 @@ export function monitorParser(speed: number, sink: RequestSink): LineParser {
     const isShortened = text.includes(' more bytes)"');
     if (MORE_ARGUMENTS.test(words.at(-1) ?? '') || (isShortened && PARSES_VALUES.test(words[0] ?? ''))) {
       sink.skip('commands that MONITOR has cut off');
+      sink.warn('MONITOR has cut off long commands, which were skipped; each may have had thousands of keys');
       return;
     }
     const padded = isShortened ? restoreLengths(words) : 0;

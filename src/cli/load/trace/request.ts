@@ -21,6 +21,9 @@ export type Action =
 
 export const isLookup = (action: Action): boolean => action === 'get' || action === 'read';
 
+/** Replies nil if the key is missing. Unlike EXISTS, it counts as no lookup at the server. */
+export const probeOf = (key: string): string[] => ['MEMORY', 'USAGE', key];
+
 /** The size of a value that a trace has no column for. */
 export const ANY_SIZE = -1;
 /** The size of a read that the trace does not tell, such as one that missed. */
@@ -48,6 +51,8 @@ export interface TraceRequest {
   readonly weight: number;
   /** It is a write that replies with the old value, and so hits or misses too. */
   readonly returnsOld?: boolean;
+  /** It reads a key that another client is loading, which the server counts as a hit. */
+  readonly isLeased?: boolean;
   /** It is a GET that needs no fill, because the trace stores its key next. */
   precedesWrite?: boolean;
 }

@@ -79,14 +79,21 @@ it.each<[string, string, object[]]>([
   ["Kibana's time", '@timestamp,url.path\n"Jan 2, 1970 @ 00:00:04.500",/a', [{ time: 86_404.5 }]],
   ['the newest line first', 'time,key\n2,c\n1,b\n1,a', [{ line: 4 }, { line: 3 }, { line: 2 }]],
   ['joined files', 'time,key\n1,a\n9,a\n\uFEFFtime,key\n5,a\n', [{ time: 1 }, { time: 5 }, { time: 9 }]],
+  ['a time without separators', 'time,key\n20010909014640,a', [{ time: 1e9 }]],
+  ['a date beside a duration', 'date,url,time_ms\n1970-01-01T00:00:09Z,/a,300', [{ time: 9 }]],
   ['a small step back', 'time,key\n1,a\n2,a\n1.9,a', [{ line: 2 }, { line: 3 }, { line: 4 }]],
 ])('reads %s', async (_, text, requests) => {
   expect(await readTrace(text)).toMatchObject({ requests, failure: undefined });
 });
 
-it('warns of an expiry whose distance is unknown', async () => {
-  const { warnings } = await readTrace('time,key,exptime\n1,a,1700000060');
-  expect(warnings).toEqual([expect.stringContaining('look like Unix times')]);
+it.each([
+  ['time,key,exptime\n1,a,1700000060', 'look like Unix times'],
+  ['time,key\n46085.41667,a', "a spreadsheet's date"],
+  ['key,size\n1.23457E+15,1', 'rounded keys'],
+  ['key,key_size,size_kb\na,1,1', "'size_kb' was not used"],
+  ['key,TTL (min)\na,1', "'TTL (min)' was not used"],
+])('%j is ambiguous: %s', async (text, warning) => {
+  expect((await readTrace(text)).warnings).toEqual([expect.stringContaining(warning)]);
 });
 
 it('requests of one whole second are spread over it', async () => {
@@ -97,6 +104,7 @@ it('requests of one whole second are spread over it', async () => {
 it.each([
   ['3,c,1', 'expected 5 columns, not 3'],
   ['3,c,d,1,get,5', 'expected 5 columns, not 6'],
+  [NAMED.split('\n')[0]?.split(',').reverse().join(), 'this is another header'],
   ['3,,1,get,0', 'the key is empty'],
   ['3,"c,1,get,0', 'a quote is not closed'],
   ['soon,c,1,get,0', "'soon' is no time"],
@@ -114,6 +122,8 @@ it.each([
 it.each<[string | Buffer, string]>([
   [gzipSync(NAMED).subarray(0, -12), 'the gzip data is cut off'],
   [Buffer.from('28b52ffd00', 'hex'), "pipe it through 'zstd -dc'"],
+  ['NOAUTH Authentication required.\n', 'REDISCLI_AUTH'],
+  ['{"key":"a","size":1}\n', 'is JSON'],
   ['\n\n', 'it has no requests'],
   [`Traffic\n${TWITTER}`, "line 1: 'Traffic' is neither"],
   ['when,what\n1,a\n', "line 1: 'when,what' is neither"],

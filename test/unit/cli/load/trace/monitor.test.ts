@@ -54,6 +54,7 @@ it.each([
   ['expireat k 5', 2, 'expireat k 1'],
   ['expire k -1', 2, 'expire k -1'],
   ['add k v EX 60', 2, 'SET k v PX 30000 NX'],
+  ['incr k 5 NX EX 60', 1, 'SET k 1 EX 60 NX'],
   ['gat k 60', 1, 'GETEX k EX 60'],
   ['touch k 60', 1, 'EXPIRE k 60'],
   ['CACHE.SET k v LEASE 7 PX 500', 2, 'SET k v PX 250'],
@@ -68,6 +69,7 @@ it('gives a value that ringshard has shortened its length back', async () => {
   expect(await readTrace(text)).toMatchObject({
     requests: [{ size: 5003 }],
     skipped: { 'commands that MONITOR has cut off': 1 },
+    warnings: [expect.stringContaining('cut off long commands'), expect.stringContaining('made up')],
   });
 });
 
