@@ -87,7 +87,8 @@ module.exports = {
     },
     {
       name: 'the-load-generator-knows-no-server',
-      comment: 'it works against any server, and would hide our bugs if it shared our code; a replay takes only the command table',
+      comment:
+        'it works against any server, and would hide our bugs if it shared our code; a replay takes only the command table',
       from: { path: folder('cli/load') },
       to: { path: '^dist/', pathNot: `${folder('cli/(load|shared)|base|config/commands')}|${SETTINGS}` },
     },

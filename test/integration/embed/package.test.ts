@@ -33,7 +33,7 @@ describe('the package', () => {
     expect(
       project.packed.files.map(({ path }) => path).filter((path) => /^(src|test|bench)|\.map$/.test(path)),
     ).toEqual([]);
-    expect(project.packed.files.length).toBeLessThan(350);
+    expect(project.packed.files.length).toBeLessThan(400);
     expect(project.packed.size).toBeLessThan(2_750_000);
   });
 

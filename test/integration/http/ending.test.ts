@@ -38,8 +38,9 @@ it('a dropped pipeline leaves no response for a stop to wait for', async () => {
 });
 
 it('no request runs behind a response that closes the connection', async () => {
-  const put = (key: string) => request(`PUT /v1/keys/${key}`, `${NOT_PLAIN}Content-Length: 1\r\n`, 'x');
-  const { ask, socket } = await send(put('a?ttl=0') + put('b'));
+  const put = (key: string) => request(`PUT /v1/keys/${key}`, 'Content-Length: 1\r\n', 'x');
+  const { ask, socket } = await send(request('GET /v1/keys/a', NOT_PLAIN));
+  socket.write(put('a?ttl=0') + put('b'));
   const isAnswered = (await text(socket)).includes('HTTP/1.1 201');
   expect((await ask('GET', '/v1/keys/b')).status).toBe(isAnswered ? 200 : 404);
 });

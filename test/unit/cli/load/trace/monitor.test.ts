@@ -69,7 +69,7 @@ it('gives a value that ringshard has shortened its length back', async () => {
   expect(await readTrace(text)).toMatchObject({
     requests: [{ size: 5003 }],
     skipped: { 'commands that MONITOR has cut off': 1 },
-    warnings: [expect.stringContaining('cut off long commands'), expect.stringContaining('made up')],
+    warnings: ['cut off long commands', '50.0 % of the requests', 'made up'].map((one) => expect.stringContaining(one)),
   });
 });
 
