@@ -315,6 +315,9 @@ export class HttpService {
     this.dropConnections();
     await this.#context.close();
     // Bun never frees a listener, whose handlers would keep the whole server and its memories.
-    for (const listener of this.#listeners) listener.removeAllListeners();
+    for (const listener of this.#listeners) {
+      listener.removeAllListeners();
+      Reflect.deleteProperty(listener, 'closeIdleConnections');
+    }
   }
 }
