@@ -6,6 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { type Head, headOf } from '../../../src/http/plain/head.js';
 import { countNodeRequests, requestText, Wire } from '../../support/http/wire.js';
 import { startHttpServer } from '../../support/http-server.js';
+import { folderOf } from '../../support/load/folders.js';
 import { Random } from '../../support/random.js';
 import { ifThorough, SEED, sized } from '../../support/seed.js';
 import { LOGIN, mutated, PASSWORD, usualRequest, withOddHead } from './requests.js';
@@ -94,7 +95,7 @@ it.each([{ shards: 1 }, ...ifThorough<object>({ shards: 3 }, { appendonly: true 
   'gives the same responses and stores the same, wherever the bytes are cut: %o',
   async (options) => {
     const { server } = await startHttpServer({
-      ...{ requirepass: PASSWORD, upstashPort: 'any', upstashToken: PASSWORD },
+      ...{ requirepass: PASSWORD, upstashPort: 'any', upstashToken: PASSWORD, dir: folderOf({}) },
       ...{ httpCorsOrigins: ['http://app.example'], httpHeaderLimit: HEADER_LIMIT, ...options },
     });
     onTestFinished(() => server.close());
