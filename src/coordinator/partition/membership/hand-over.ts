@@ -25,6 +25,8 @@ export class HandOver {
   readonly #own: OwnGroup;
   /** By target: its failed moves, and how many bytes it may still have room for. */
   readonly #targets = new Map<GroupId, { readonly failures: number; readonly room: number }>();
+  /** The targets that have taken bins. */
+  readonly #served = new Set<GroupId>();
   #isOver = false;
   #hasLeftKeys = false;
 
@@ -116,7 +118,7 @@ export class HandOver {
       own.gossip.heardOf(id).error === '' && (this.#targets.get(id)?.failures ?? 0) < FAILURES_MAX;
     const targets = groups.filter((group) => !isOrphan(group) && isFit(group));
     if (targets.length === 0) throw new Error('no other node takes them');
-    const { to, bins } = partingMove(source, targets);
+    const { to, bins } = partingMove(source, targets, this.#served);
     const target = targets.find(({ id }) => id === to) as GroupView;
     if (target.report?.isImporting === true) return after(10 * POLL_MS);
     const { failures = 0, room = await this.#roomOf(target) } = this.#targets.get(to) ?? {};
@@ -130,8 +132,10 @@ export class HandOver {
     await this.#waitWhile(() => mover.isBusy);
     const { phase, error = '', sentBytes = 0, sentKeys = 0, isCut = false } = mover.reports.at(-1) ?? {};
     const sent = Math.max(sentBytes, sentKeys * keyBytes);
-    this.#hasLeftKeys ||= phase === 'done' && isCut;
-    if (phase === 'done') this.#targets.set(to, { failures, room: room - sent });
-    else this.#targets.set(to, { failures: failures + 1, room: error.includes('OOM') ? sent / 2 : room });
+    if (phase === 'done') {
+      this.#hasLeftKeys ||= isCut;
+      this.#served.add(to);
+      this.#targets.set(to, { failures, room: room - sent });
+    } else this.#targets.set(to, { failures: failures + 1, room: error.includes('OOM') ? sent / 2 : room });
   }
 }

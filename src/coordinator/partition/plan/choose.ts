@@ -19,6 +19,12 @@ const MIN_USE = 0.15;
 const ADJACENT = 3;
 const AT_EDGE = 1.5;
 
+interface Limits {
+  /** The size that the target may have after the move. */
+  readonly targetBytes?: number;
+  readonly moveBytes?: number;
+}
+
 export interface Move {
   readonly from: GroupId;
   readonly to: GroupId;
@@ -42,20 +48,20 @@ export function balancingMove(scales: Scales, from: Holder, to: Holder): Move | 
 }
 
 /** The bins of a group that is being emptied which fill `to` up to its share; at least one, if it fits. */
-export function emptyingMove(scales: Scales, from: Holder, to: Holder, limit?: number): Move | undefined {
+export function emptyingMove(scales: Scales, from: Holder, to: Holder, limits?: Limits): Move | undefined {
   return gather(
     scales,
     from,
     to,
     (weight, _, target, taken) =>
       Number(taken === 0 || combined(weight) === 0 || combined(add(target, weight, 0.5)) < 0),
-    limit,
+    limits,
   );
 }
 
 /** Any bins of `from`. Both groups have the same nodes, so `to` may go beyond its share of their memory. */
 export function gatheringMove(scales: Scales, from: Holder, to: Holder): Move | undefined {
-  return gather(scales, from, to, () => 1, Number.POSITIVE_INFINITY);
+  return gather(scales, from, to, () => 1, { targetBytes: Number.POSITIVE_INFINITY });
 }
 
 function preference(bin: number, source: ReadonlySet<number>, target: ReadonlySet<number>): number {
@@ -68,14 +74,14 @@ function gather(
   from: Holder,
   to: Holder,
   rate: Rating,
-  limit = to.evicts ? 0 : FILL_LIMIT * to.maxBytes,
+  { targetBytes = to.evicts ? 0 : FILL_LIMIT * to.maxBytes, moveBytes = MOVE_BYTES }: Limits = {},
 ): Move | undefined {
   const left = new Set(from.bins);
   const owned = new Set(to.bins);
   const bins: number[] = [];
-  const room = (limit || Number.POSITIVE_INFINITY) - scales.bytesOf(to.bins);
+  const room = (targetBytes || Number.POSITIVE_INFINITY) - scales.bytesOf(to.bins);
   let [source, target] = [scales.excessOf(from), scales.excessOf(to)];
-  const most = Math.min(MOVE_BYTES, (to.hasGuests && SHARED_MOVE_PART * to.maxBytes) || MOVE_BYTES);
+  const most = Math.min(moveBytes, (to.hasGuests && SHARED_MOVE_PART * to.maxBytes) || moveBytes);
   for (let bytes = 0; bytes < most; ) {
     let [best, bestScore] = [-1, 0];
     for (const bin of left) {

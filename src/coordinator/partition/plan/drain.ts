@@ -1,6 +1,6 @@
 /** Where bins go when the cluster shrinks, and whether it can do without a node. */
 import { humanBytes } from '../../../base/human-bytes.js';
-import { residentsOf } from '../protocol/map.js';
+import { type GroupId, residentsOf } from '../protocol/map.js';
 import { emptyingMove, FILL_LIMIT, type Move } from './choose.js';
 import { allowsGuests, fitsZones, hasRoom, hostsOf } from './hosts.js';
 import { combined, type Holder, holderOf, Scales } from './scales.js';
@@ -53,8 +53,14 @@ export function gatheringOf(view: View): Evacuation | undefined {
     : undefined;
 }
 
-/** The next move of a group whose node stops. It waits for no measurement and no room, and prefers a target that is free. */
-export function partingMove(source: GroupView, targets: readonly GroupView[]): Move {
+/**
+ * The next move of a group whose node stops. It waits for no measurement and no room, and prefers a target that is free.
+ * Each target gets all its bins in one move, because the cold keys of a first would leave no room for the hot keys of a
+ * second. So those that are `served` get more only if no other is left.
+ */
+export function partingMove(source: GroupView, candidates: readonly GroupView[], served: ReadonlySet<GroupId>): Move {
+  const unserved = candidates.filter(({ id }) => !served.has(id));
+  const targets = unserved.length === 0 ? candidates : unserved;
   const reported = [source, ...targets].flatMap(({ report }) => report?.bins ?? []);
   const loads = new Map(reported.map((load) => [load.bin, load]));
   const [from, takers] = [holderOf(source, true), targets.map((group) => holderOf(group, false))];
@@ -64,7 +70,8 @@ export function partingMove(source: GroupView, targets: readonly GroupView[]): M
   const [to] = takers.sort(
     (a, b) => isBusy(a) - isBusy(b) || combined(scales.excessOf(a)) - combined(scales.excessOf(b)),
   );
-  return emptyingMove(scales, from, to as Holder, Number.POSITIVE_INFINITY) as Move;
+  const unlimited = { targetBytes: Number.POSITIVE_INFINITY, moveBytes: Number.POSITIVE_INFINITY };
+  return emptyingMove(scales, from, to as Holder, unlimited) as Move;
 }
 
 /** REPLACE: a new node will come, so others need no room. FORCE: a zone may be left with a majority. */

@@ -1,12 +1,17 @@
 import { describe, expect, it } from 'vitest';
 import { Balancer } from '../../../../src/coordinator/partition/plan/balancer.js';
-import { drainRefusal, evacuationOf, gatheringOf } from '../../../../src/coordinator/partition/plan/drain.js';
+import {
+  drainRefusal,
+  evacuationOf,
+  gatheringOf,
+  partingMove,
+} from '../../../../src/coordinator/partition/plan/drain.js';
 import { fullDatabasesOf } from '../../../../src/coordinator/partition/plan/full-databases.js';
 import { memoryLimitOf } from '../../../../src/coordinator/partition/plan/memory.js';
 import { groupToJoin } from '../../../../src/coordinator/partition/plan/seats.js';
 import { nextStep } from '../../../../src/coordinator/partition/plan/steps.js';
 import { Transits } from '../../../../src/coordinator/partition/plan/transits.js';
-import { type Policy, type View, viewOf } from '../../../../src/coordinator/partition/plan/view.js';
+import { type GroupView, type Policy, type View, viewOf } from '../../../../src/coordinator/partition/plan/view.js';
 import {
   binOf,
   type ClusterMap,
@@ -103,6 +108,27 @@ describe('a new node', () => {
     [1, ['*a-'], undefined],
   ])('with %i replicas and %j joins group %s', (replicas, groups, position) => {
     expect(groupToJoin(cluster(replicas, groups), 'x')?.id).toBe(position === undefined ? undefined : idOf(position));
+  });
+});
+
+describe('a node that stops with the only copy', () => {
+  const groupWith = (position: number, count: number, bytes: number): GroupView => {
+    const group = cluster(1, ['*a-', '*b', '*c']).groups[position] as GroupView;
+    const bins = Array.from({ length: count }, (_, i) => 40 * position + i);
+    const loads = bins.map((bin) => ({ bin, keys: 1000, bytes, requests: 0 }));
+    return { ...group, bins, report: { ...(group.report as GroupReport), bins: loads } };
+  };
+
+  it.each([1000, 1024 ** 3])('gives a target its whole share of bins of %i bytes at once', (bytes) => {
+    const targets = [groupWith(1, 40, bytes), groupWith(2, 40, bytes)];
+    expect(partingMove(groupWith(0, 40, bytes), targets, new Set()).bins).toHaveLength(20);
+  });
+
+  it('gives the rest to the last target, and more to an earlier one only if that has failed', () => {
+    const [source, first, last] = [groupWith(0, 20, 1000), groupWith(1, 35, 1000), groupWith(2, 40, 1000)];
+    const served = new Set([first.id]);
+    expect(partingMove(source, [first, last], served)).toMatchObject({ to: last.id, bins: source.bins });
+    expect(partingMove(source, [first], served)).toMatchObject({ to: first.id, bins: source.bins });
   });
 });
 
