@@ -85,7 +85,7 @@ async function runJob(name, seed, out) {
   const output = openSync(join(folder, 'output.log'), 'w');
   const [words, began] = [JOBS[name](seed), Date.now()];
   // Without the scripts that build, all jobs test the same program.
-  const args = ['run', '--ignore-scripts', ...words.split(' ')];
+  const args = ['run', '--ignore-scripts', ...words.trim().split(' ')];
   const succeeded = await runInGroup('npm', args, { env, signal: AbortSignal.timeout(JOB_LIMIT_MS), output });
   closeSync(output);
   console.log(
