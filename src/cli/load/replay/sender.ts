@@ -233,9 +233,9 @@ export class Sender implements RequestSource {
   /** Returns whether another request follows: a fill, or the question whether the key exists. */
   #onEmpty(job: Job): boolean {
     const { action, keys, words } = job.request;
-    // Any other empty reply may only lack a field.
-    const isClear = words?.[0] === 'GET' || words?.[0] === 'MEMORY';
-    if (action === 'read') return !isClear && this.#setEncoded(job, action, NO_VALUE, probeOf(keys[0] as string));
+    // An empty reply to another command, such as HGET, may come from a key that exists.
+    const isMissing = words?.[0] === 'GET' || words?.[0] === 'MEMORY';
+    if (action === 'read') return !isMissing && this.#setEncoded(job, action, NO_VALUE, probeOf(keys[0] as string));
     const value = this.#lookAside.onMiss(job.request, job.isMeasured);
     if (job.isMeasured) this.#countRead(COUNT_MISSES, COUNT_MISSED_BYTES, value?.size ?? 0);
     return value !== undefined && this.#setEncoded(job, 'set', value);

@@ -15,6 +15,8 @@ interface Lease {
 
 type Origin = Pick<TraceRequest, 'database' | 'time'>;
 
+const idOf = (key: string, database: number): string => `${database} ${key}`;
+
 export class Leases {
   /** By database and key. */
   readonly #open = new Map<string, Lease>();
@@ -25,15 +27,15 @@ export class Leases {
     const at = words[2]?.toUpperCase() === 'STRICT' ? 3 : 2;
     const lease = { tags: words.slice(at + periods), endsAt: origin.time + Number(words[at]) / 1000 };
     if (this.#open.size === LEASES_MAX) this.#open.delete(this.#open.keys().next().value as string);
-    this.#open.set(`${origin.database} ${words[1]}`, lease);
+    this.#open.set(idOf(words[1] as string, origin.database), lease);
   }
 
   has(key: string, { database, time }: Origin): boolean {
-    return this.#open.size !== 0 && time < (this.#open.get(`${database} ${key}`)?.endsAt ?? 0);
+    return this.#open.size !== 0 && time < (this.#open.get(idOf(key, database))?.endsAt ?? 0);
   }
 
   end(key: string, { database }: Origin): void {
-    if (this.#open.size !== 0) this.#open.delete(`${database} ${key}`);
+    if (this.#open.size !== 0) this.#open.delete(idOf(key, database));
   }
 
   /** A CACHE.SET with the tags of its lease. It becomes a SET, which any server has, if it needs no more. */
@@ -41,7 +43,7 @@ export class Leases {
     const tagsAt = indexOf(words, 'TAGS', 3);
     const head = words.slice(0, tagsAt < 0 ? undefined : tagsAt);
     const leaseAt = indexOf(head, 'LEASE', 3);
-    const leased = leaseAt < 0 ? undefined : this.#open.get(`${database} ${words[1]}`)?.tags;
+    const leased = leaseAt < 0 ? undefined : this.#open.get(idOf(words[1] as string, database))?.tags;
     const tags = tagsAt < 0 ? (leased ?? []) : words.slice(tagsAt + 1);
     if (leaseAt >= 0) head.splice(leaseAt, 2);
     if (tags.length !== 0) return [...head, 'TAGS', ...tags];
