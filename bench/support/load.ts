@@ -16,6 +16,8 @@ const NEAR = 0.05;
 const SEED = 1;
 /** Utilization above which the generator counts as the bottleneck. */
 const BUSY = 0.95;
+/** The share of requests that a full Redis may refuse. */
+const RARE = 1e-4;
 
 /** Smoke runs use a request count instead of a duration, so that even a busy machine yields samples. */
 const SMOKE_REQUESTS = 500;
@@ -69,12 +71,23 @@ function planOf(args: readonly string[]): Plan {
   return request.plan;
 }
 
-/** Throws when the run could not be done, or a request failed unless `countsErrors`. `pids` are the server's processes. */
+/**
+ * A full Redis 8 refuses a write when its random sample of keys to evict is empty. A refusal costs one more miss, so
+ * this few do not show in the figures.
+ */
+function hasOnlyRareRefusals({ totals, errors }: LoadResult): boolean {
+  return totals.failed <= RARE * totals.succeeded && errors.every(({ example }) => example.startsWith('OOM '));
+}
+
+/**
+ * Throws when the run could not be done, or a request failed. `countsErrors` allows any failed requests, and
+ * `isFullRedis` its rare refusals. `pids` are the server's processes.
+ */
 export async function runLoad(
   args: readonly string[],
   pids: number | readonly number[],
   signal?: AbortSignal,
-  { countsErrors = false } = {},
+  { countsErrors = false, isFullRedis = false } = {},
 ): Promise<LoadRun> {
   const plan = planOf(args);
   let before = plan.warmup === 0 ? totalCpuSeconds(pids) : undefined;
@@ -87,7 +100,8 @@ export async function runLoad(
   const after = totalCpuSeconds(pids);
   const { totals, errors, end, failure } = result;
   if (end === 'failed') throw new Error(failure);
-  if (totals.failed > 0 && !countsErrors) throw new Error(`${totals.failed} requests failed: ${errors[0]?.example}`);
+  const isAllowed = countsErrors || (isFullRedis && hasOnlyRareRefusals(result));
+  if (totals.failed > 0 && !isAllowed) throw new Error(`${totals.failed} requests failed: ${errors[0]?.example}`);
   const requests = totals.succeeded;
   const serverCpuUs =
     before === undefined || after === undefined || requests === 0 ? undefined : ((after - before) * 1e6) / requests;

@@ -52,8 +52,10 @@ export async function lookUp(
   const url = `${server.name === MEMCACHED ? 'memcached' : 'redis'}://127.0.0.1:${server.port}`;
   const workload = ['--workload', 'cache', '--keys', `${keysOf(options)}`, '--seed', `${1000 * options.seed + seed}`];
   if (options.values !== undefined) workload.push('--values', options.values);
+  const isFullRedis = server.name === 'redis';
   try {
-    return (await runLoad([url, ...workload, '--timeout', '60s', ...args], server.pid)).result;
+    return (await runLoad([url, ...workload, '--timeout', '60s', ...args], server.pid, undefined, { isFullRedis }))
+      .result;
   } catch (cause) {
     throw new Error(`with ${server.name}, ${(cause as Error).message}`, { cause });
   }

@@ -110,7 +110,7 @@ async function measureLookups(
       [url, '--workload', 'cache', '--keys', `${keys}`, '--seed', `${seed}`, '--timeout', '60s', ...args],
       pids,
       undefined,
-      { countsErrors },
+      { countsErrors, isFullRedis: name === 'redis' },
     );
   };
   for (const server of servers) await lookUp(server, 1000, ['-c', '6', '-P', '8', '-n', `${WARMING * keys}`]);
