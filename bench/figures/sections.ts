@@ -398,7 +398,12 @@ function machineText(runs: readonly Measured[]): string {
     ({ cpu, cores, memoryGib, system }) => cpu && `${cpu}, with ${cores} cores, ${memoryGib} GiB and ${system}`,
   );
   const peers = runs.flatMap((run) => peersText(run).split(/, | and /)).filter((text) => text !== '');
-  return `The machine: ${list(hardware)}.
+  const distinct = [...new Set(hardware.filter((text) => text !== undefined))];
+  const where =
+    distinct.length > 1
+      ? `Each part ran on one of these machines, so compare only ratios between tables:\n\n- ${distinct.join('\n- ')}\n`
+      : `The machine: ${distinct.join()}.`;
+  return `${where}
 The programs: ${list([...machines.map(({ node }) => node && `Node.js ${node}`), ...peers])}.`;
 }
 
@@ -419,7 +424,7 @@ a server. The process that a peer forks to rewrite its log counts only in the re
 ${machineText(Object.values(stored))}
 
 In a checkout, \`npm run bench -- figures --only <part>\` repeats a part, and \`bench/figures/<part>.json\` has its samples,
-settings, date and commit. To measure your own workload, [replay it](guide/load.md#would-it-help-me).`;
+settings, machine, date and commit. To measure your own workload, [replay it](guide/load.md#would-it-help-me).`;
 }
 
 export const SECTIONS: readonly ((stored: Stored) => string)[] = [

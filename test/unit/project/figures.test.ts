@@ -35,6 +35,14 @@ it('shows the median of the ratios to the peer that is better at each figure', (
   expect(documents['docs/performance.svg']).toContain('>0.50x<');
 });
 
+it('names each machine once, and says so if the parts ran on several', () => {
+  const on = (cpu: string): Measured => ({ ...measured, machine: { ...measured.machine, cpu } });
+  const pageOf = (cpu: string) =>
+    documentsOf({ requests: on('Alpha'), 'lts-requests': on(cpu) }, '')['docs/performance.md'];
+  expect(pageOf('Alpha')?.match(/^.*Alpha/gm)).toEqual(['The machine: Alpha']);
+  expect(pageOf('Beta')).toMatch(/one of these machines.*\n\n- Alpha, .*\n- Beta, .*\n\n/);
+});
+
 it("has a figure for each of the README's nine rows, and changes nothing around them", () => {
   const readme = documentsOf(stored, 'Before.\n<!-- figures -->\nold\n<!-- /figures -->\nAfter.\n')['README.md'];
   expect(readme).toMatch(/^Before\.\n<!-- figures -->\n\|.*\.\n<!-- \/figures -->\nAfter\.\n$/s);
