@@ -130,13 +130,16 @@ it.each([{}, { shards: 2 }])(
 it(`stays within a point in a full cache that compresses shortened values (SEED=${SEED})`, async () => {
   const random = new Random(SEED);
   const page = () => Array.from({ length: 250 }, () => `<li class="item">${random.bytes(12).toString('hex')}</li>`);
+  const pages = Array.from({ length: 900 }, () => page().join(''));
   const visit = async (site: Site) => {
-    for (let i = 0; i < 6000; i++) {
+    for (let i = 0; i < 18_000; i++) {
       const [kind, lookUp] = random.pick(Object.entries(CACHES));
-      await lookUp(site, `${kind}:${random.below(1 + random.below(300))}`, page().join(''), random);
+      const id = random.below(1 + random.below(pages.length));
+      await lookUp(site, `${kind}:${id}`, pages[id] as string, random);
     }
   };
-  const options = { maxmemory: '8mb', maxmemoryPolicy: 'allkeys-lru' } as const;
+  // With 8 MB, a server's own misses differ by a point between runs of the same requests. Here it is under a tenth.
+  const options = { maxmemory: '24mb', maxmemoryPolicy: 'allkeys-lru' } as const;
   const { live, totals, output } = await recordAndReplay(options, visit, '-c', '1', '-P', '1');
   const percent = ({ hits, misses }: { hits: number; misses: number }) => (100 * misses) / (hits + misses);
   expect(await live.stat('evicted_keys')).toBeGreaterThan(100);
