@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { resetSocket } from '../reset.js';
 import { FULL_SPEED, type Speed, Wire } from './wire.js';
 
 export class Link {
@@ -38,7 +39,7 @@ export class Link {
   #accept(near: Socket): void {
     if (this.#isBroken) {
       near.on('error', () => {});
-      near.resetAndDestroy();
+      resetSocket(near);
       return;
     }
     this.connections++;
@@ -54,7 +55,7 @@ export class Link {
       socket.on('close', () => {
         this.#sockets.delete(socket);
         if (this.#outlastsResets && socket === near) return;
-        if (!other.destroyed) other.resetAndDestroy();
+        if (!other.destroyed) resetSocket(other);
       });
     }
   }
@@ -77,7 +78,7 @@ export class Link {
 
   /** Resets all connections, losing data in flight. */
   reset(): void {
-    for (const socket of this.#sockets) socket.resetAndDestroy();
+    for (const socket of this.#sockets) resetSocket(socket);
   }
 
   /** Like `reset`, and rejects new connections. */

@@ -1,6 +1,7 @@
 /** A fault-injecting TCP server on a free port. Subclasses implement the protocol. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { resetSocket } from '../reset.js';
 import { type Faults, isNth } from './faults.js';
 import { Store } from './store.js';
 
@@ -142,7 +143,7 @@ export abstract class TcpServer<R> {
     if (peer.requests === resetAfter) {
       peer.isDone = true;
       const half = Buffer.from(reply).subarray(0, 2);
-      setImmediate(() => peer.socket.write(half, () => peer.socket.resetAndDestroy()));
+      setImmediate(() => peer.socket.write(half, () => resetSocket(peer.socket)));
       return undefined;
     }
     if (peer.requests === closeAfter) {

@@ -35,6 +35,7 @@ export function ticketOf(socket: Socket): string {
 
 /** Ends a link with a reset. After an ordinary close, the kernel would go on sending its requests for minutes. */
 export function abort(socket: Socket): void {
+  // Node.js fails to reset a socket that is being shut down, and then never closes it.
   if (socket.writable) dialed.get(socket)?.tcp.resetAndDestroy?.();
   socket.destroy();
 }
