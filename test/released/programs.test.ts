@@ -6,5 +6,8 @@ import { CHECK_MS, runCheck } from './run-check.js';
 const PROGRAMS = new URL('./programs/', import.meta.url);
 
 it.each(readdirSync(PROGRAMS))('%s works', { timeout: CHECK_MS }, async (name) => {
-  expect(await runCheck(new URL(name, PROGRAMS))).toEqual({ code: 0, said: expect.stringContaining('works') });
+  const { code, said } = await runCheck(new URL(name, PROGRAMS));
+  // CI reads the cause in the error's message, which an assertion would shorten.
+  if (code !== 0) throw new Error(said || `the program has ended with ${code}`);
+  expect(said).toContain('works');
 });
