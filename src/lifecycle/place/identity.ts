@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { hostname, networkInterfaces } from 'node:os';
 import type { Environment } from '../../acceptor/environment.js';
 import type { Address, Lifecycle } from '../../acceptor/lifecycle.js';
-import { freePort } from '../../acceptor/sockets/free-port.js';
+import { reservePort } from '../../acceptor/sockets/free-port.js';
 import type { Config } from '../../config/index.js';
 import { isLoopback } from '../../rings/messages/client-address.js';
 
@@ -32,15 +32,7 @@ export function clientPortOf({ config, addresses, tlsAddresses }: Environment & 
 export async function peerPortOf(config: Config, port: number): Promise<number> {
   if (config.clusterPort !== 0) return config.clusterPort;
   const isFixed = port === config.port || port === config.tlsPort;
-  return isFixed && port + PEER_PORT_OFFSET <= PORT_MAX ? port + PEER_PORT_OFFSET : freePort();
-}
-
-/** Whether a name or address is one of this machine now. A container's name may lag behind its address. */
-export function isOwnHost(host: string): Promise<boolean> {
-  return freePort(host).then(
-    () => true,
-    () => false,
-  );
+  return isFixed && port + PEER_PORT_OFFSET <= PORT_MAX ? port + PEER_PORT_OFFSET : reservePort();
 }
 
 /**

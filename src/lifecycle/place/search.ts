@@ -2,6 +2,7 @@
 import { setTimeout as after } from 'node:timers/promises';
 import type { Environment } from '../../acceptor/environment.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import { isOwnHost } from '../../acceptor/sockets/free-port.js';
 import { majorityOf } from '../../base/majority.js';
 import { formatPeers, parseJoin, peerAddressOf } from '../../config/peers.js';
 import {
@@ -13,7 +14,7 @@ import { DEFAULT_REPLICAS } from '../../coordinator/partition/protocol/map.js';
 import type { ClusterParts } from '../../coordinator/topology/parts.js';
 import { type HostPort, hostPortOf, hostPortText } from '../../rings/messages/client-address.js';
 import { type Contact, contact, contactAll, type Setback, setback, setbackOf } from './contacts.js';
-import { clientPortOf, defaultName, isOwnHost, peerPortOf, reachableHost } from './identity.js';
+import { clientPortOf, defaultName, peerPortOf, reachableHost } from './identity.js';
 import type { Place } from './place-file.js';
 
 const RETRY_MS = 250;
