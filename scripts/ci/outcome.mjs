@@ -42,8 +42,6 @@ const MACHINE_ERRORS = [
   /^Error: (listen|bind) EADDRINUSE/,
   /^Error: (the server did not start:|bench:\S+ has ended) [\s\S]*(Address already in use|EADDRINUSE)/,
   /^Error: .*has ended \(code 1\): .*(Address already in use|EADDRINUSE)/,
-  // A released program, of which only one part has failed.
-  /^Error: the program of \w+ FAILS in (?![\s\S]*FAILS in)[\s\S]*\nError: .*(Address already in use|EADDRINUSE)/,
 ];
 const isMachineError = (text) => MACHINE_ERRORS.some((pattern) => pattern.test(text));
 

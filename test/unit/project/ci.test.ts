@@ -43,7 +43,6 @@ it.each([
   "AssertionError: expected '' to contain 'Address already in use'",
   'Error: seed 1: key a is lost\nthe server log: Address already in use',
   "Error: waited in vain for async () => await follower.call('GET', 'a') === '1'",
-  'Error: the program of ea0463a FAILS in its part diskless:\nError: cannot listen: listen EADDRINUSE\nthe program of ea0463a FAILS in its part zones:\nAssertionError: old',
 ])('a wrong value is final, even beside a time-out and after a rerun that passes: %j', (cause) => {
   const first = report(START, A, result('b.test.ts', { one: 'failed' }, [], [TIMEOUT, cause]), END);
   const again = report({ files: ['b.test.ts'] }, result('b.test.ts', { one: 'passed' }), END);
@@ -55,7 +54,6 @@ it.each([
   'Error: listen EADDRINUSE: address already in use 127.0.0.1:4000',
   'Error: bench:cluster has ended with 1\nFAILED: move: n1 has ended (1)\nlisten EADDRINUSE: address already in use',
   'Error: the server did not start: a warning\nCould not listen on port 4000: Address already in use.',
-  'Error: the program of ea0463a FAILS in its part diskless:\nError: cannot listen: listen EADDRINUSE',
 ])('a taken port has its file rerun: %j', (cause) => {
   expect(filesToRepeat(report(START, A, result('b.test.ts', { one: 'failed' }, [], [cause]), END))).toEqual([
     'b.test.ts',
