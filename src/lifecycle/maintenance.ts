@@ -143,9 +143,10 @@ export class Maintenance {
   async #reviewClients(): Promise<void> {
     if (this.#isReviewingClients) return;
     this.#isReviewingClients = true;
-    const { slices, clients, clientMemory } = this.#parts.server;
+    const { slices, clients, clientMemory, acceptor } = this.#parts.server;
     try {
       await slices.run(clients.enforceLimits());
+      await slices.run(acceptor.readAhead.noteAll(clients.checked));
       await slices.run(clientMemory.measure(clients.checked));
       await slices.run(this.#parts.listeners.count(clients.checked));
     } finally {

@@ -1,9 +1,14 @@
 import { readFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
+import { folderOf } from '../support/load/folders.js';
+import { startMemcached } from '../support/memcached-server.js';
 import { plain, request } from '../support/raw-client.js';
 import type { ServerProcess } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
+import { expectWholePipeline } from '../support/whole-pipeline.js';
 
 const servers = useServers();
 const MIB = 1024 ** 2;
@@ -39,6 +44,33 @@ describe('backpressure', () => {
       expect(await slow.call('PING')).toBe('PONG');
     },
   );
+
+  it.each([{ shards: 1 }, { shards: 2, dispatch: 'ring' }, { appendonly: 'yes' }])(
+    'takes a pipeline of 40 MB from a client that reads only afterwards: %j',
+    async (options) => {
+      const server = await servers.start({ ...options, dir: folderOf({}) });
+      await expectWholePipeline(await servers.open(server));
+    },
+  );
+
+  it('takes such a pipeline in the protocol of memcached', async () => {
+    const server = await startMemcached();
+    servers.later(() => server.process.kill());
+    const socket = connect(server.port, '127.0.0.1').pause();
+    const values = Array.from({ length: 4000 }, (_, i) => `${i}`.padEnd(10_000, '.'));
+    const requests = values.map((value) => `set k 0 0 10000\r\n${value}\r\nget k\r\n`);
+    await new Promise<void>((resolve) => socket.end(requests.join(''), resolve));
+    const expected = values.map((value) => `STORED\r\nVALUE k 0 10000\r\n${value}\r\nEND\r\n`);
+    expect((await text(socket)) === expected.join('')).toBe(true);
+  });
+
+  it('closes a client whose pipeline exceeds client-query-buffer-limit, and says so', async () => {
+    const server = await servers.start({ 'client-query-buffer-limit': '1mb' });
+    const [client, other] = [await servers.open(server), await servers.open(server)];
+    await expect(expectWholePipeline(client)).rejects.toThrow();
+    await waitFor(() => /# closing a client.*without reading.*raise client-query-buffer-limit/.test(server.text));
+    expect(await other.call('INFO', 'stats')).toContain('client_query_buffer_limit_disconnections:1');
+  });
 
   it('closes only the client that exceeds the output limit', async () => {
     const server = await servers.start({

@@ -6,10 +6,11 @@ import type { LiveConfig } from '../../config/index.js';
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 import type { Users } from '../acl/users.js';
 import type { Connection } from '../connection/connection.js';
-import { exceedsOutputLimit } from '../connection/output-limit.js';
+import { exceedsOutputLimit, takenBy } from '../connection/output-limit.js';
 import type { Steps } from '../scheduling/slices.js';
+import type { InputLimit } from '../turn/read-ahead.js';
 import { Client, isLocal } from './client.js';
-import { idleSince, takenBy } from './idle.js';
+import { idleSince } from './idle.js';
 
 const PROTECTED =
   'DENIED ringshard is running in protected mode because no password is set for the default user. In this mode ' +
@@ -19,7 +20,7 @@ const PROTECTED =
 export const TOO_MANY_CLIENTS = 'ERR max number of clients reached';
 /** Output buffer limit for unauthenticated clients, in bytes, as in Redis. */
 const UNAUTHENTICATED_OUTPUT_MAX = 1024;
-const FAILED_EVERY_MS = 10_000;
+const WARN_EVERY_MS = 10_000;
 /** A connection that has greeted like a node must be a link within this time, and before so many others have greeted. */
 const GREETED_MS = 5000;
 const GREETED_MAX = 256;
@@ -40,13 +41,14 @@ export class Clients {
   /** No client has been idle since before this time. */
   #idleSinceLeast = Number.NEGATIVE_INFINITY;
   #nextId = 1;
-  #failedAt = Number.NEGATIVE_INFINITY;
+  /** When each kind of warning was last given. */
+  readonly #warnedAt = new Map<string, number>();
   /** Connections accepted and rejected since startup. */
   accepted = 0;
   rejected = 0;
   /** Clients closed because they did not read their replies. */
   outputLimitClosed = 0;
-  /** Clients that were closed for exceeding `client-query-buffer-limit`. */
+  /** Clients that were closed for exceeding a limit on input. */
   inputLimitClosed = 0;
   /** Clients closed because they were idle. */
   idleClosed = 0;
@@ -99,15 +101,21 @@ export class Clients {
     return isFull;
   }
 
-  /** Counts a failed accept on any protocol. The warning is rate-limited, because there may be many per second. */
+  /** Counts a failed accept on any protocol. */
   failed(error: Error): void {
     this.rejected++;
-    const now = this.#now();
-    if (now - this.#failedAt < FAILED_EVERY_MS) return;
-    this.#failedAt = now;
+    if (!this.#mayWarn('accept')) return;
     this.#log.warning(`Accepting a client connection: ${error.message}`, {
       action: "if files have run out, raise 'ulimit -n' or LimitNOFILE",
     });
+  }
+
+  /** Limits the rate of each kind of warning, because there may be many per second. */
+  #mayWarn(kind: string): boolean {
+    const now = this.#now();
+    if (now - (this.#warnedAt.get(kind) ?? Number.NEGATIVE_INFINITY) < WARN_EVERY_MS) return false;
+    this.#warnedAt.set(kind, now);
+    return true;
   }
 
   /** The initial CONN_... flags of a connection record. */
@@ -263,7 +271,24 @@ export class Clients {
 
   #closeForOutputLimit(client: Client): void {
     this.outputLimitClosed++;
-    this.#disconnect(client, 'it does not read its replies');
+    const reason = 'it does not read its replies';
+    if (this.isAuthenticated(client.connection)) this.#closeAtLimit(client, reason, 'client-output-buffer-limit');
+    else this.#disconnect(client, reason);
+  }
+
+  closeForInputLimit(connection: Connection, limit: InputLimit): void {
+    const client = this.#clients.get(connection);
+    if (client === undefined) return;
+    this.inputLimitClosed++;
+    const reason = `it has sent ${connection.inputBytes} more bytes without reading its replies`;
+    this.#closeAtLimit(client, reason, limit);
+  }
+
+  #closeAtLimit(client: Client, reason: string, option: string): void {
+    const action = `let it read sooner or ask for less at a time, or raise ${option}`;
+    const level = this.#mayWarn(option) ? 'warning' : 'verbose';
+    this.#log[level]('closing a client', { id: client.id, address: client.address, reason, action });
+    this.close(client);
   }
 
   #exceedsOutputLimit({ connection, isListening, replyBytes }: Client, now: number): boolean {

@@ -1,5 +1,6 @@
 /** Idle detection for the `timeout` option. An idle client is not sending, receiving or awaiting a reply. */
 import type { Connection } from '../connection/connection.js';
+import { takenBy } from '../connection/output-limit.js';
 
 /** State from the previous check. */
 export interface IdleWatch {
@@ -20,9 +21,4 @@ export function idleSince(watch: IdleWatch, connection: Connection, now: number)
 /** Includes acceptor commands such as WAIT, and requests buffered during CLIENT PAUSE ALL. */
 function isAwaitingAnswer({ exchanges, isInCommand, isHeld, input }: Connection): boolean {
   return exchanges.length !== 0 || isInCommand || (isHeld && input !== undefined);
-}
-
-/** Total bytes that have left the socket's write queue. */
-export function takenBy({ socket }: Connection): number {
-  return socket.bytesWritten - socket.writableLength;
 }

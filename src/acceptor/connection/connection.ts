@@ -18,6 +18,7 @@ import { type Reference, releaseReferences } from '../shards/reference.js';
 import type { CommandQueue } from './command-queue.js';
 import { chunksOf, type DeferredBatch, type Exchange, endsAmidReply, type Part } from './exchange.js';
 import type { Gatherer } from './gather.js';
+import type { InputQueue } from './input-queue.js';
 import { Output, type OutputState } from './output.js';
 import type { Text } from './slab.js';
 import { WaitingPushes } from './waiting-pushes.js';
@@ -60,6 +61,8 @@ export class Connection {
   /** The replies that `exchanges` expect from shards and other groups, and the average size of recent ones. */
   dueReplies = 0;
   replyBytes = 0;
+  /** How many replies that average has seen since it was last in doubt (turn/reply-budget.ts). */
+  sampled = 0;
   /** Id of the last exchange that has ended. All earlier ones have ended too. */
   delivered = -1;
   /** Replies that have been sent for the exchange after `delivered`, if it is partly answered. */
@@ -86,6 +89,8 @@ export class Connection {
   ended = false;
   /** Bytes received but not yet framed (pending-input.ts). Later bytes must queue behind them. */
   input: Buffer | undefined;
+  /** The bytes behind `input`, if that is a whole read. It is never empty. */
+  inputQueue: InputQueue | undefined;
   /** Set while `input` is in the queue of turn/arrival-order.ts. It says whether the connection is held for that. */
   queued: 'held' | 'reading' | undefined;
   /** When the client last sent data, in monotonic milliseconds. */
@@ -265,12 +270,35 @@ export class Connection {
     else this.socket.resume();
   }
 
+  /** Resumes a watched connection that was paused because of its pending input. */
+  readOn(): void {
+    if (!this.closed && !this.#ending) this.socket.resume();
+  }
+
   release(): void {
     debugAssert(this.#holds > 0, 'each release follows a hold');
     if (--this.#holds !== 0) return;
     const mayBePaused = this.#watches === 0 || this.input !== undefined;
-    if (mayBePaused && !this.closed && !this.#ending) this.socket.resume();
+    if (mayBePaused && this.inputQueue === undefined) this.readOn();
     this.onReleased?.();
+  }
+
+  /** All bytes that have been received and not framed. */
+  get inputBytes(): number {
+    return (this.input?.length ?? 0) + (this.inputQueue?.bytes ?? 0);
+  }
+
+  /** Moves the oldest chunk of `inputQueue`, which must exist, to the end of `input`. */
+  extendInput(): void {
+    const queue = this.inputQueue as InputQueue;
+    this.input = this.input === undefined ? queue.shift() : Buffer.concat([this.input, queue.shift()]);
+    if (queue.bytes === 0) this.inputQueue = undefined;
+  }
+
+  dropInput(): void {
+    this.input = undefined;
+    this.inputQueue?.drop();
+    this.inputQueue = undefined;
   }
 
   /** Calls `run` once all open exchanges have ended. Holds the connection until then. */
@@ -626,11 +654,15 @@ export class Connection {
     for (const piece of pieces) this.#pushes.addPiece(piece);
   }
 
-  /** Stops reading, and closes the connection once the current reply is sent. */
+  /**
+   * Closes the connection once the current reply is sent. Further input is read and discarded, because the client may
+   * take no reply before it has written all.
+   */
   endAfterReply(): void {
     this.endsAfterReply = true;
     this.hold();
-    this.input = undefined;
+    this.watch(true);
+    this.dropInput();
     setImmediate(() => this.#output.end());
   }
 

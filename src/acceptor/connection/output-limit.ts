@@ -1,4 +1,5 @@
 /** Checks a client's unread output against client-output-buffer-limit. */
+import type { ClientSocket } from '../../base/socket/client-socket.js';
 import type { Config } from '../../config/index.js';
 
 /** State kept between checks. Times are in milliseconds, and 0 while the condition does not hold. */
@@ -18,6 +19,11 @@ export interface Unread {
   readonly buffered: number;
   /** Total bytes that the client has consumed. */
   readonly taken: number;
+}
+
+/** Total bytes that have left the socket's write queue. */
+export function takenBy({ socket }: { readonly socket: ClientSocket }): number {
+  return socket.bytesWritten - socket.writableLength;
 }
 
 /** True if output is above the hard limit, or has been above the soft limit or stalled for `softSeconds`. */

@@ -5,11 +5,14 @@
 import { copyBytes, copyOf } from '../../shards/wasm/copy.js';
 import { addLitterIfLimited } from '../../shards/wasm/litter.js';
 import type { Connection } from './connection.js';
+import { InputQueue, type InputTotal } from './input-queue.js';
 
 export interface PendingInputOptions {
   readonly readBuffer: Uint8Array;
   /** The queue of turn/arrival-order.ts. */
   readonly order: Record<'wait' | 'waitFirst', (waiter: () => boolean) => void>;
+  /** turn/read-ahead.ts */
+  readonly readAhead: { readonly total: InputTotal; hasRoom(connection: Connection): boolean };
   /**
    * Frames `length` bytes of the read buffer. Passes any bytes that must wait back to `keep`, and returns false if they
    * wait for earlier requests of any client.
@@ -42,14 +45,21 @@ export class PendingInput {
 
   /** Appends a range of the read buffer to the connection's pending input. */
   keep(connection: Connection, start: number, end: number): void {
-    if (start === end) return;
-    const { readBuffer } = this.#options;
-    // A long pipeline is put back after each of its slices.
-    const view = end - start < VIEW_MIN ? undefined : this.#replayed?.subarray(start, end);
-    append(connection, view ?? this.#copy(start, end));
-    if (connection.queued === 'reading' && this.#replayed === undefined) holdInQueue(connection);
+    if (start === end || connection.endsAfterReply) return;
+    const { readBuffer, readAhead } = this.#options;
+    const replayed = this.#replayed;
+    if (replayed !== undefined) {
+      // A long pipeline is put back after each of its slices.
+      append(connection, end - start < VIEW_MIN ? this.#copy(start, end) : replayed.subarray(start, end));
+    } else {
+      if (connection.inputBytes >= readBuffer.length) connection.inputQueue ??= new InputQueue(readAhead.total);
+      if (connection.inputQueue === undefined) append(connection, this.#copy(start, end));
+      else connection.inputQueue.push(readBuffer, start, end);
+      if (connection.queued === 'reading') holdInQueue(connection);
+    }
     // A watched connection is read even while held, so its input needs a bound.
-    if (connection.isHeld && (connection.input as Buffer).length >= readBuffer.length) connection.socket.pause();
+    const isLong = connection.inputQueue !== undefined || connection.inputBytes >= readBuffer.length;
+    if (connection.isHeld && isLong && !readAhead.hasRoom(connection)) connection.socket.pause();
   }
 
   /** In a burst nearly all input waits, for long enough to outlive minor collections. So its buffers are reused. */
@@ -119,6 +129,10 @@ export class PendingInput {
       }
       if (length < input.length) append(connection, input.subarray(length));
       this.#reuse(input, connection);
+      if (connection.input === undefined && connection.inputQueue !== undefined) {
+        connection.extendInput();
+        connection.yieldToOthers();
+      }
     }
     tried(connection);
     return isInTurn;

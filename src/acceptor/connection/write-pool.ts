@@ -38,6 +38,8 @@ interface Slab {
 export class WritePool {
   #slab = this.#newSlab();
   readonly #free: Slab[] = [];
+  /** Number of full slabs that sockets still need. */
+  #busy = 0;
   /** Minimum length of the free list since the last `trim`. */
   #spare = 0;
   /** The last source buffer, and a 64-bit view of it. */
@@ -47,6 +49,11 @@ export class WritePool {
   /** Total size of the free slabs. */
   get idleBytes(): number {
     return this.#free.length * SLAB_SIZE;
+  }
+
+  /** About the memory of the replies that sockets have not taken. */
+  get busyBytes(): number {
+    return this.#busy * SLAB_SIZE;
   }
 
   /** Writes a copy of the bytes. */
@@ -95,6 +102,7 @@ export class WritePool {
     let slab = this.#slab;
     if (slab.writes === 0) slab.used = 0;
     if (slab.used + length > SLAB_SIZE) {
+      this.#busy++;
       slab = this.#free.pop() ?? this.#newSlab();
       slab.used = 0;
       this.#slab = slab;
@@ -137,7 +145,9 @@ export class WritePool {
       used: 0,
       writes: 0,
       taken: () => {
-        if (--slab.writes === 0 && slab !== this.#slab && this.#free.length < FREE_MAX) this.#free.push(slab);
+        if (--slab.writes !== 0 || slab === this.#slab) return;
+        this.#busy--;
+        if (this.#free.length < FREE_MAX) this.#free.push(slab);
       },
     };
     return slab;

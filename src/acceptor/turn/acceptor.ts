@@ -4,6 +4,7 @@
  * Next: framing.ts.
  */
 
+import { performance } from 'node:perf_hooks';
 import { debugAssert } from '../../base/assert.js';
 import type { ClientSocket } from '../../base/socket/client-socket.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
@@ -13,19 +14,21 @@ import { Connection } from '../connection/connection.js';
 import { ConnectionRecords } from '../connection/connection-records.js';
 import type { Exchange } from '../connection/exchange.js';
 import { WritePool } from '../connection/write-pool.js';
+import { AcceptBursts } from './accept-bursts.js';
 import type { Dispatcher } from './dispatcher.js';
 import { Framing, type FramingOptions } from './framing.js';
 import { Intake } from './intake.js';
+import { ReadAhead, type ReadAheadOptions } from './read-ahead.js';
 import { ReplyBudget } from './reply-budget.js';
 import type { ShortReads } from './short-reads.js';
 import type { UnitReplies } from './unit-replies.js';
 
-export interface AcceptorOptions extends FramingOptions {
+export interface AcceptorOptions extends FramingOptions, ReadAheadOptions {
   /** Ends the long reads of a closed connection. Its id is in use until this resolves. */
   readonly abandon: (connection: Connection) => Promise<unknown>;
   /** Memory for the partly received requests of all clients together. */
   readonly requestBudget: number;
-  /** Reading from a client pauses at this many bytes of pending output, or sooner if many have some. */
+  /** A client's further requests wait at this many bytes of pending output, or sooner if many have some. */
   readonly outputPause: () => number;
 }
 
@@ -34,6 +37,8 @@ export class Acceptor {
   readonly records: ConnectionRecords;
   readonly intake: Intake;
   readonly replyBudget: ReplyBudget;
+  readonly readAhead: ReadAhead;
+  readonly acceptBursts: AcceptBursts;
   readonly dispatcher: Dispatcher;
   readonly units: UnitReplies;
   readonly shortReads: ShortReads;
@@ -57,7 +62,9 @@ export class Acceptor {
     this.records = new ConnectionRecords(options.engine);
     const { usedBytes } = options.engine.exports;
     this.intake = new Intake({ records: this.records, usedBytes, budget: options.requestBudget });
-    this.replyBudget = new ReplyBudget(options.dispatcher.ports, options.outputPause);
+    this.readAhead = new ReadAhead(options, this.records);
+    this.replyBudget = new ReplyBudget(options.dispatcher.ports, options.outputPause, this.pool, this.readAhead);
+    this.acceptBursts = new AcceptBursts(options.dispatcher.order, () => performance.now());
     this.#framing = new Framing(options, this);
     this.units = this.#framing.units;
     this.shortReads = this.#framing.shortReads;
@@ -135,7 +142,7 @@ export class Acceptor {
   close(connection: Connection): void {
     if (connection.closed) return;
     connection.closed = true;
-    connection.input = undefined;
+    connection.dropInput();
     connection.abandonOutput();
     this.#framing.forget(connection);
     this.intake.forget(connection);

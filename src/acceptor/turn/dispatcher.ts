@@ -25,6 +25,7 @@ import type { Forwarding } from './forwarding.js';
 import type { LogRoute } from './log-route.js';
 import { LoneReads } from './lone-reads.js';
 import { LongLocks } from './long-locks.js';
+import { noteReplyBytes } from './reply-budget.js';
 import { type InternalReply, ReplyDelivery } from './reply-delivery.js';
 import { StagedExchanges } from './staged-exchanges.js';
 import { LONG_REQUEST, TurnVolume } from './turn-volume.js';
@@ -371,6 +372,7 @@ export class Dispatcher {
 
   /** Delivers replies from another group. */
   deliverRemote(connection: Connection, exchange: Exchange, part: Part, count: number, isLast: boolean): void {
+    noteReplyBytes(connection, count, part.end - part.start, part.references);
     connection.deliver(exchange, part, count, isLast, this.gatherer);
   }
 

@@ -35,6 +35,7 @@ import type { Intake } from './intake.js';
 import { LargeRequests } from './large-requests.js';
 import { ParkedRequests } from './parked-requests.js';
 import { protocolErrorReply } from './protocol-errors.js';
+import type { ReadAhead } from './read-ahead.js';
 import type { ReplyBudget } from './reply-budget.js';
 import { ScriptIntake } from './script-intake.js';
 import { ShortReads } from './short-reads.js';
@@ -55,6 +56,7 @@ interface Owner {
   readonly records: ConnectionRecords;
   readonly intake: Intake;
   readonly replyBudget: ReplyBudget;
+  readonly readAhead: ReadAhead;
   readonly time: number;
   reads: number;
   end(connection: Connection): void;
@@ -121,6 +123,7 @@ export class Framing {
     this.#pendingInput = new PendingInput({
       readBuffer: this.readBuffer,
       order: dispatcher.order,
+      readAhead: owner.readAhead,
       frame: (connection, length) => this.#frame(connection, length),
       tried: (connection) => connection.ended && owner.end(connection),
     });
@@ -150,6 +153,7 @@ export class Framing {
   /** Handles `length` bytes that a client's socket has put in the read buffer. */
   received(connection: Connection, length: number): void {
     this.#noteRead(connection);
+    if (length > UNBROKEN_BYTES) this.#replyBudget.noteLongRead(connection);
     if (this.#mustWait(connection, length)) {
       this.#pendingInput.keep(connection, 0, length);
     } else if (this.#order.hasWaiting) {
@@ -369,6 +373,7 @@ export class Framing {
     else if (result === FRAMED_REMOTE)
       this.#large.send(connection, exports.stoppedFrame() >>> 0, exports.stoppedReason());
     else this.#dispatcher.turn();
+    if (result === FRAMED_FULL && this.#mayYield) this.#replyBudget.awaitSample(connection);
     if (skips !== 0) this.#endSkip(connection);
     afterRequest?.();
     // Yielding after a parked request would let only one request pass between two long scripts.
@@ -413,7 +418,7 @@ export class Framing {
   #frameSome(connection: Connection, record: number, start: number, end: number): number {
     const { exports } = this.#engine;
     if (this.#parked.has(connection)) return exports.routeParked(record, connection.id, start);
-    const replies = this.#replyBudget.repliesAtOnce(connection);
+    const replies = this.#replyBudget.repliesAtOnce(connection, this.#mayYield);
     if (connection.isMemcached) return exports.frameMemcached(record, connection.id, start, end, replies);
     if (!connection.publishes) return exports.frameResp(record, connection.id, start, end, replies);
     const { unsigned } = this.#engine;
@@ -471,6 +476,6 @@ export class Framing {
 
   /** Bytes received but not yet framed. The current read counts in full until it is done. */
   unframed(connection: Connection): number {
-    return (connection.input?.length ?? 0) + (this.#framed === connection ? this.#framedBytes : 0);
+    return connection.inputBytes + (this.#framed === connection ? this.#framedBytes : 0);
   }
 }

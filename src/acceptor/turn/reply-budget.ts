@@ -3,12 +3,16 @@
  * can ask for hundreds of megabytes, so it is framed in parts, by the size of its client's recent replies. Between two
  * parts, a client that has its share of the budget waits. Its further requests stay in the kernel.
  *
- * A client that writes its whole pipeline before it reads would then wait for ever, and only because of the others. So
- * one that goes on sending without reading is exempt, and has all of `client-output-pause`.
+ * A new client has no recent replies, and a client's next ones may be far longer. So the first part of a long read is a
+ * small sample, for new clients and for all while the budget is exceeded.
+ *
+ * Next: read-ahead.ts, for a client that goes on sending without reading.
  */
 import type { Connection } from '../connection/connection.js';
+import type { WritePool } from '../connection/write-pool.js';
 import type { Reference } from '../shards/reference.js';
 import type { ShardView } from '../shards/shard-view.js';
+import type { ReadAhead } from './read-ahead.js';
 
 /** The budget is this many times `client-output-pause`. */
 const PAUSES = 8;
@@ -20,9 +24,8 @@ const SHARE_MIN = 32 * 1024;
 const AVERAGED = 16;
 /** While values are compressed, any request may need a plain copy, so no client's replies are taken to be shorter. */
 const EXPECTED_MIN = 1024;
-/** A client becomes exempt if it has waited for so many reviews, and has sent so much that is not yet framed. */
-const STALLED_REVIEWS = 10;
-const STALLED_INPUT = 64 * 1024;
+/** The requests of a sample. */
+const SAMPLE = 2 * AVERAGED;
 
 /** Call for each reply record, with the replies that it completes and the bytes of its payload. */
 export function noteReplyBytes(
@@ -33,6 +36,7 @@ export function noteReplyBytes(
 ): void {
   let bytes = payload;
   for (let i = 0; i < references.length; i++) bytes += (references[i] as Reference).length;
+  if (connection.sampled < SAMPLE) connection.sampled += count;
   const mean = connection.replyBytes;
   connection.replyBytes = Math.min(mean + (bytes - mean * count) / Math.max(count, AVERAGED), PAUSES * PART_BYTES);
 }
@@ -40,17 +44,20 @@ export function noteReplyBytes(
 export class ReplyBudget {
   readonly #ports: readonly ShardView[];
   readonly #outputPause: () => number;
+  readonly #pool: WritePool;
+  readonly #readAhead: ReadAhead;
   /** The clients that have had SHARE_MIN or more outstanding since the last review. */
   readonly #sharing = new Set<Connection>();
-  readonly #exempt = new Set<Connection>();
-  /** The clients that are held until they read, with the reviews since. From STALLED_REVIEWS on they are watched. */
-  readonly #waiting = new Map<Connection, number>();
+  /** The clients that are held until they read. */
+  readonly #waiting = new WeakSet<Connection>();
   /** How much longer than in memory the average compressed value is in a reply. */
   #expansion = 0;
 
-  constructor(ports: readonly ShardView[], outputPause: () => number) {
+  constructor(ports: readonly ShardView[], outputPause: () => number, pool: WritePool, readAhead: ReadAhead) {
     this.#ports = ports;
     this.#outputPause = outputPause;
+    this.#pool = pool;
+    this.#readAhead = readAhead;
   }
 
   /** Call for a new connection, which has no replies to go by. */
@@ -62,34 +69,19 @@ export class ReplyBudget {
   /** Call periodically. */
   review(): void {
     this.#measureExpansion();
-    for (const clients of [this.#sharing, this.#exempt])
-      for (const connection of clients) if (connection.closed || !connection.isBusy) clients.delete(connection);
-    for (const [connection, reviews] of this.#waiting) this.#reviewWait(connection, reviews + 1);
-  }
-
-  #reviewWait(connection: Connection, reviews: number): void {
-    if (connection.closed) this.#waiting.delete(connection);
-    if (connection.closed || connection.output.pending >= this.#outputPause()) return;
-    this.#waiting.set(connection, reviews);
-    if (reviews === STALLED_REVIEWS) connection.watch(true);
-    if (reviews < STALLED_REVIEWS || (connection.input?.length ?? 0) < STALLED_INPUT) return;
-    this.#exempt.add(connection);
-    this.#endWait(connection);
+    for (const connection of this.#sharing)
+      if (connection.closed || !connection.isBusy) this.#sharing.delete(connection);
   }
 
   #awaitReading(connection: Connection): void {
     if (this.#waiting.has(connection)) return;
-    this.#waiting.set(connection, 0);
+    this.#waiting.add(connection);
     connection.hold();
-    connection.output.whenDrained(() => this.#endWait(connection));
-  }
-
-  #endWait(connection: Connection): void {
-    const reviews = this.#waiting.get(connection);
-    if (reviews === undefined) return;
-    this.#waiting.delete(connection);
-    if (reviews >= STALLED_REVIEWS) connection.watch(false);
-    connection.release();
+    connection.output.whenDrained(() => {
+      this.#waiting.delete(connection);
+      connection.release();
+    });
+    this.#readAhead.note(connection);
   }
 
   #measureExpansion(): void {
@@ -109,10 +101,21 @@ export class ReplyBudget {
     return Math.max((PAUSES * this.#outputPause()) / Math.max(this.#sharing.size, 1), SHARE_MIN);
   }
 
-  /** How many requests of the client may be framed as one part. */
-  repliesAtOnce(connection: Connection): number {
+  /** Call for a read that may be framed in parts. */
+  noteLongRead(connection: Connection): void {
+    if (this.#pool.busyBytes > PAUSES * this.#outputPause()) connection.sampled = 0;
+  }
+
+  /** How many requests of the client may be framed as one part. `isLongRead`: as for `noteLongRead`. */
+  repliesAtOnce(connection: Connection, isLongRead: boolean): number {
     const bytes = this.#sharing.size === 0 ? PART_BYTES : Math.min(this.#share, PART_BYTES);
-    return Math.max(Math.floor(bytes / this.#expectedBytes(connection)), 1);
+    const replies = Math.max(Math.floor(bytes / this.#expectedBytes(connection)), 1);
+    return isLongRead && needsSample(connection) ? Math.min(replies, SAMPLE) : replies;
+  }
+
+  /** Call after a part of a long read has been dispatched. Holds the client until its sample is answered. */
+  awaitSample(connection: Connection): void {
+    if (connection.dueReplies >= SAMPLE && needsSample(connection)) connection.awaitAnswers();
   }
 
   /** If the client has its share, holds it until its replies have been sent or have arrived, and returns true. */
@@ -123,12 +126,16 @@ export class ReplyBudget {
     const due = dueReplies * this.#expectedBytes(connection);
     if (pending + due >= SHARE_MIN) this.#sharing.add(connection);
     const share = this.#share;
-    const isFull = pending >= this.#outputPause() || (pending >= share && !this.#exempt.has(connection));
-    if (isFull && !output.isDrained) {
+    if (pending >= Math.min(this.#outputPause(), share) && !output.isDrained) {
       this.#awaitReading(connection);
       return true;
     }
     if (due >= share) connection.awaitAnswers();
     return due >= share;
   }
+}
+
+/** Most writes have short replies, and waiting for those would cost a commit. */
+function needsSample({ sampled, dueReplies, hasWritten }: Connection): boolean {
+  return sampled < SAMPLE && (dueReplies === 0 || hasWritten !== true);
 }

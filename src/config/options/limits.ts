@@ -1,5 +1,6 @@
 /** Options that limit request sizes and per-client buffers. */
 
+import { automaticInputTotal } from '../machine/shard-memory.js';
 import { clamped, INT_MAX, integer, LONG_MAX, memory } from '../types/number.js';
 import { type OutputLimits, outputLimits } from '../types/output-limits.js';
 import { effective } from './option.js';
@@ -32,6 +33,13 @@ export const LIMITS = {
     summary: 'maximum unprocessed input per client',
     live: true,
   }),
+  'client-query-buffer-total': effective(memory(0), {
+    default: automaticInputTotal,
+    defaultText: '0, which means half of the memory that a full server leaves, from 8mb to 2gb',
+    summary: 'maximum unprocessed input of all clients that send without reading their replies',
+    live: true,
+    auto: 0,
+  }),
   'tracking-table-max-keys': effective(integer(0, LONG_MAX), {
     default: 1_000_000,
     summary: 'maximum keys remembered for CLIENT TRACKING; 0: the largest, 16 million',
@@ -40,7 +48,7 @@ export const LIMITS = {
   }),
   'client-output-pause': effective(memory(1024), {
     default: MIB,
-    summary: 'size of unread replies at which the server stops reading from a client; all clients share 8 times that',
+    summary: "size of unread replies at which a client's further requests wait; all clients share 8 times that",
   }),
   'client-output-buffer-limit': effective(outputLimits(), {
     default: OUTPUT_LIMITS,

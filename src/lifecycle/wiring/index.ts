@@ -124,6 +124,7 @@ export function wire(options: WiringOptions): Wiring {
         error,
       });
     },
+    onInputLimit: (connection, limit) => clients.closeForInputLimit(connection, limit),
     onSlow: (note) => noteSlow(note),
     onSignal: (event, view, at) => blocking.signal(event, view, at),
     onKeyNotes: (notes) => {

@@ -19,7 +19,7 @@ import { limitLitter } from '../../shards/wasm/litter.js';
 import { isSignal, type OnSignal } from '../../shards/wasm/waiting.js';
 import type { Memories } from '../memories.js';
 
-interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onInput' | 'onBroken'> {
+interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onInput' | 'onBroken' | 'onInputLimit'> {
   readonly memories: Memories;
   readonly cores: number;
   readonly onSlow: (note: SlowNote) => void;
@@ -28,7 +28,7 @@ interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onInput' | 
 }
 
 export function makeRequestParts({ config, now, log }: Environment, options: RequestOptions): RequestParts {
-  const { memories, cores, commands, onInput, onBroken, onSlow, onSignal, onKeyNotes } = options;
+  const { memories, cores, commands, onInput, onBroken, onInputLimit, onSlow, onSignal, onKeyNotes } = options;
   const { acceptor: engine } = memories;
   const allocate = (bytes: number): number => engine.exports.takeRoom(bytes) >>> 0;
   const ports = memories.shards.map((shard, i) => new ShardPort(i, shard));
@@ -69,6 +69,9 @@ export function makeRequestParts({ config, now, log }: Environment, options: Req
     outputPause,
     onInput,
     onBroken,
+    onInputLimit,
+    inputLimit: () => config.current.clientQueryBufferLimit,
+    inputTotalLimit: () => config.current.clientQueryBufferTotal,
     requestBudget: config.requestBudget,
     abandon: (connection) => abandonReads(internal, ports.length, connection),
   });

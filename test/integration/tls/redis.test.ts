@@ -10,6 +10,7 @@ import { Random } from '../../support/random.js';
 import { plain, RawClient, request } from '../../support/raw-client.js';
 import { hasRedisCli, useTls } from '../../support/tls.js';
 import { waitFor } from '../../support/wait.js';
+import { expectWholePipeline } from '../../support/whole-pipeline.js';
 
 const { world, start, open } = useTls();
 
@@ -144,6 +145,11 @@ describe('Redis over TLS', () => {
     const client = await open(server.port);
     server.clock.advance('5s');
     expect(await client.closed()).toEqual([]);
+  });
+
+  it('takes a long pipeline from a client that reads only afterwards', async () => {
+    const server = await start();
+    await expectWholePipeline(await open(server.port));
   });
 
   it('answers requests received before a half-close', async () => {

@@ -35,12 +35,15 @@ export async function readCommand(
 }
 
 function takeCommand(connection: Connection): readonly string[] | Failure | undefined {
+  if (connection.inputQueue !== undefined && (connection.input?.length ?? 0) < COMMAND_BYTES_MAX)
+    connection.extendInput();
   const { input } = connection;
   if (input === undefined) return undefined;
   const parsed = parse(input.toString('latin1', 0, COMMAND_BYTES_MAX));
   if (parsed === undefined) return input.length < COMMAND_BYTES_MAX ? undefined : PROTOCOL_ERROR;
   if (parsed instanceof Failure) return parsed;
   connection.input = parsed.end === input.length ? undefined : input.subarray(parsed.end);
+  if (connection.input === undefined && connection.inputQueue !== undefined) connection.extendInput();
   return parsed.words;
 }
 

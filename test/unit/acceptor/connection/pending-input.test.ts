@@ -22,6 +22,7 @@ function setUp(room: number): void {
   kept = new PendingInput({
     readBuffer,
     order: new ArrivalOrder(),
+    readAhead: { total: { bytes: 0 }, hasRoom: () => false },
     frame: (from, length) => {
       const text = Buffer.from(readBuffer.subarray(0, length)).toString();
       const taken = take(text);
@@ -47,8 +48,13 @@ it('resumes asynchronously and in order, one read buffer at a time', async () =>
   kept.resume(connection);
   expect(framed).toEqual([]);
   await Promise.resolve();
-  expect(framed).toEqual(['abcdefgh', 'ijklmnop', 'qrs', '.']);
-  expect(connection.input).toBeUndefined();
+  expect(framed).toEqual(['abcdefgh', 'ij', '.']);
+  // Other clients go first, because the rest may be very long.
+  await new Promise(setImmediate);
+  kept.resume(connection);
+  await Promise.resolve();
+  expect(framed.slice(3)).toEqual(['klmnopqr', 's', '.']);
+  expect(connection.inputBytes).toBe(0);
 });
 
 it('keeps unconsumed bytes ahead of later input', async () => {
@@ -61,6 +67,7 @@ it('keeps unconsumed bytes ahead of later input', async () => {
   kept.resume(connection);
   await Promise.resolve();
   expect(framed).toEqual(['abc', '.']);
+  connection.extendInput();
   expect(connection.input?.toString()).toBe('defghijkl');
 });
 

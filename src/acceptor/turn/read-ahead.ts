@@ -1,0 +1,149 @@
+/**
+ * Reads the input of a held client that takes no replies, without running it. A blocking client writes its whole
+ * pipeline before it reads, so it and the server would otherwise wait for each other.
+ *
+ * The kernel reports a slow reader's progress only in steps of megabytes, so for a while it looks the same. The input
+ * that a client may have waiting therefore grows with the time for which it has taken nothing, and one that reads keeps
+ * its backpressure. That time is counted in ticks, which leaves out a pause of the server itself.
+ *
+ * Next: connection/pending-input.ts keeps the input.
+ */
+import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
+import type { Connection } from '../connection/connection.js';
+import type { ConnectionRecords } from '../connection/connection-records.js';
+import { CHUNK_BYTES, type InputTotal } from '../connection/input-queue.js';
+import { takenBy } from '../connection/output-limit.js';
+import type { Steps } from '../scheduling/slices.js';
+
+const TICK_MS = 10;
+/** A client that keeps up takes some of its replies within this many ticks. */
+const STALL_TICKS = 2;
+/** What each further tick adds to the input that may wait: 150 MB a second. */
+const TICK_BYTES = 1536 * 1024;
+/** A client at a limit is closed once it has taken nothing for this many ticks. */
+const CLOSE_TICKS = 500;
+
+/** The options that limit the input of one client, and that of all together. */
+export type InputLimit = 'client-query-buffer-limit' | 'client-query-buffer-total';
+
+export interface ReadAheadOptions {
+  readonly inputLimit: () => number;
+  readonly inputTotalLimit: () => number;
+  /** Must close the connection. */
+  readonly onInputLimit: (connection: Connection, limit: InputLimit) => void;
+}
+
+interface Stall {
+  /** The result of `takenBy` since the tick `since`. */
+  taken: number;
+  since: number;
+  /** The input that the client may have waiting. The connection is watched unless this is 0. */
+  allowed: number;
+  /** Its input at the last tick. */
+  seen: number;
+}
+
+export class ReadAhead {
+  readonly total: InputTotal = { bytes: 0 };
+  readonly #options: ReadAheadOptions;
+  readonly #records: ConnectionRecords;
+  /** The clients that are held and have unread replies. */
+  readonly #stalls = new Map<Connection, Stall>();
+  #ticks = 0;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(options: ReadAheadOptions, records: ConnectionRecords) {
+    this.#options = options;
+    this.#records = records;
+  }
+
+  /** Call for a client that may have begun to wait for the server, while the server waits for it. */
+  note(connection: Connection): void {
+    if (this.#stalls.has(connection) || !isStuck(connection)) return;
+    // Another node and a client in this process read while they write.
+    if (connection.hops !== 0 || connection.socket.inProcess === true) return;
+    if ((this.#records.flags(connection) & CONN_AUTHENTICATED) === 0) return;
+    this.#stalls.set(connection, { taken: takenBy(connection), since: this.#ticks, allowed: 0, seen: 0 });
+    this.#timer ??= setInterval(() => this.tick(), TICK_MS).unref();
+  }
+
+  /** Call periodically with the active clients, to find those that a command holds until they read. */
+  *noteAll(clients: Iterable<{ readonly connection: Connection }>): Steps<void> {
+    for (const { connection } of clients) {
+      this.note(connection);
+      yield;
+    }
+  }
+
+  /** Whether a held connection may be read beyond its first read. */
+  hasRoom(connection: Connection): boolean {
+    const allowed = this.#stalls.get(connection)?.allowed ?? 0;
+    return connection.inputBytes < allowed && this.total.bytes < this.#options.inputTotalLimit();
+  }
+
+  tick(): void {
+    this.#ticks++;
+    for (const [connection, stall] of this.#stalls) {
+      if (isStuck(connection)) this.#review(connection, stall);
+      else this.#end(connection, stall);
+    }
+    if (this.total.bytes >= this.#options.inputTotalLimit()) this.#closeLargest();
+    if (this.#stalls.size !== 0) return;
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #review(connection: Connection, stall: Stall): void {
+    const { inputBytes } = connection;
+    // A client that is still writing a long pipeline has not stalled in the sense of `client-output-buffer-limit`.
+    if (inputBytes - stall.seen >= TICK_BYTES) {
+      stall.seen = inputBytes;
+      connection.output.stalledSince = 0;
+    }
+    // Asking the socket is the dearest step, and most of these clients send nothing more.
+    if (stall.allowed !== 0 && connection.inputQueue === undefined && inputBytes < CHUNK_BYTES) return;
+    const taken = takenBy(connection);
+    if (taken !== stall.taken) {
+      if (stall.allowed !== 0) connection.watch(false);
+      Object.assign(stall, { taken, since: this.#ticks, allowed: 0, seen: inputBytes });
+    }
+    const ticks = this.#ticks - stall.since;
+    if (ticks < STALL_TICKS) return;
+    const limit = this.#options.inputLimit();
+    if (inputBytes >= limit && ticks >= CLOSE_TICKS) {
+      this.#close(connection, 'client-query-buffer-limit');
+      return;
+    }
+    const isWatched = stall.allowed !== 0;
+    stall.allowed = Math.min((ticks - STALL_TICKS + 1) * TICK_BYTES, limit);
+    if (!isWatched) connection.watch(true);
+    else if (this.hasRoom(connection)) connection.readOn();
+  }
+
+  /** While most of the input is that of clients that read, it shrinks by itself. */
+  #closeLargest(): void {
+    let largest: Connection | undefined;
+    let bytes = 0;
+    for (const [connection, { since }] of this.#stalls) {
+      if (connection.inputQueue === undefined || this.#ticks - since < CLOSE_TICKS) continue;
+      bytes += connection.inputQueue.bytes;
+      if (connection.inputBytes > (largest?.inputBytes ?? 0)) largest = connection;
+    }
+    if (largest !== undefined && 2 * bytes >= this.total.bytes) this.#close(largest, 'client-query-buffer-total');
+  }
+
+  #close(connection: Connection, limit: InputLimit): void {
+    this.#stalls.delete(connection);
+    this.#options.onInputLimit(connection, limit);
+    connection.dropInput();
+  }
+
+  #end(connection: Connection, { allowed }: Stall): void {
+    this.#stalls.delete(connection);
+    if (allowed !== 0) connection.watch(false);
+  }
+}
+
+function isStuck(connection: Connection): boolean {
+  return connection.isHeld && !connection.closed && connection.output.pending !== 0;
+}

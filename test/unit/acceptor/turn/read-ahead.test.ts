@@ -1,0 +1,149 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
+import { request } from '../../../support/resp.js';
+import { Stack, type StackOptions } from '../../../support/stack.js';
+import type { TestClient } from '../../../support/test-client.js';
+
+const MIB = 1024 ** 2;
+const VALUE = 'v'.repeat(10_000);
+const PAIR = Buffer.concat([request('SET', 'key', VALUE), request('GET', 'key')]);
+const REPLIES = `+OK\r\n$10000\r\n${VALUE}\r\n`;
+
+// Only the tests tick.
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] }));
+afterEach(() => void vi.useRealTimers());
+
+async function pass(stack: Stack, ticks: number, each = (): void => {}): Promise<void> {
+  for (let tick = 0; tick < ticks; tick++) {
+    stack.acceptor.readAhead.tick();
+    each();
+    await stack.settle();
+  }
+}
+
+/** A client that sends so many pairs of a SET and a GET, and does not read. */
+async function blocking(stack: Stack, pairs: number, first: Buffer = Buffer.alloc(0)): Promise<TestClient> {
+  const client = stack.connect();
+  client.socket.isSlow = true;
+  client.send(Buffer.concat([first, ...Array(pairs).fill(PAIR)]));
+  await stack.settle();
+  return client;
+}
+
+async function readAll(stack: Stack, client: TestClient): Promise<string> {
+  client.socket.isSlow = false;
+  client.socket.read();
+  await stack.settle();
+  return client.takeBytes().toString('latin1');
+}
+
+it.each<StackOptions>([{}, { shards: 3, dispatch: 'ring' }])(
+  'keeps the requests of a client that does not read, and runs them when it does: %j',
+  async (options) => {
+    const stack = new Stack(options);
+    const client = await blocking(stack, 2000);
+    client.send(request('SET', 'last', 1));
+    await pass(stack, 20);
+    expect(client.hasUnsent).toBe(false);
+    expect(client.connection.output.pending).toBeLessThan(2 * MIB);
+    expect(await stack.line('EXISTS last')).toBe(':0\r\n');
+    expect(Number(/qbuf=([1-9]\d{6,})/.exec(await stack.line('CLIENT LIST'))?.[1])).toBeGreaterThan(17 * MIB);
+
+    expect((await readAll(stack, client)) === `${REPLIES.repeat(2000)}+OK\r\n`).toBe(true);
+    await pass(stack, 1);
+    expect([stack.acceptor.readAhead.total.bytes, client.connection.isWatched, vi.getTimerCount()]).toEqual([
+      0,
+      false,
+      0,
+    ]);
+    client.send(request('PING'));
+    expect(await readAll(stack, client)).toBe('+PONG\r\n');
+  },
+);
+
+it.each([
+  [1, 0.2],
+  [4, 5],
+])('leaves a client that reads at every %i ticks with less than %f MiB waiting', async (period, most) => {
+  const stack = new Stack();
+  const client = await blocking(stack, 4000);
+  let [ticks, peak] = [0, 0];
+  await pass(stack, 20, () => {
+    if (++ticks % period === 0) client.socket.read();
+    peak = Math.max(peak, client.connection.inputBytes);
+  });
+  expect(client.hasUnsent).toBe(true);
+  expect(peak).toBeLessThan(most * MIB);
+});
+
+it('closes a client at its limit, unless it reads now and then', async () => {
+  const stack = new Stack({ clientQueryBufferLimit: '2mb' });
+  const [deaf, slow, short] = [await blocking(stack, 1000), await blocking(stack, 1000), await blocking(stack, 200)];
+  let ticks = 0;
+  await pass(stack, 499, () => ++ticks === 400 && slow.socket.read());
+  expect(deaf.connection.inputBytes).toBeLessThan(2.1 * MIB);
+  expect(deaf.socket.isEnded).toBe(false);
+  await pass(stack, 100);
+  expect([deaf, slow, short].map(({ socket }) => socket.isEnded)).toEqual([true, false, false]);
+  expect(stack.parts.clients.inputLimitClosed).toBe(1);
+  expect((await readAll(stack, slow)) === REPLIES.repeat(1000)).toBe(true);
+});
+
+it('closes the largest client when all together are at their limit, and the others go on', async () => {
+  const stack = new Stack({ clientQueryBufferTotal: '8mb' });
+  const large = await blocking(stack, 2000);
+  await pass(stack, 20);
+  const small = await blocking(stack, 400);
+  await pass(stack, 400);
+  expect(stack.acceptor.readAhead.total.bytes).toBeLessThan(8.2 * MIB);
+  expect([large.socket.isEnded, small.hasUnsent]).toEqual([false, true]);
+  await pass(stack, 600);
+  expect([large.socket.isEnded, small.socket.isEnded, small.hasUnsent]).toEqual([true, false, false]);
+  expect((await readAll(stack, small)) === REPLIES.repeat(400)).toBe(true);
+  expect(stack.acceptor.readAhead.total.bytes).toBe(0);
+});
+
+it('forgets the input of a client that leaves', async () => {
+  const stack = new Stack();
+  const client = await blocking(stack, 500);
+  await pass(stack, 10);
+  expect(stack.acceptor.readAhead.total.bytes).toBeGreaterThan(MIB);
+  stack.disconnect(client);
+  await pass(stack, 1);
+  expect([stack.acceptor.readAhead.total.bytes, vi.getTimerCount()]).toEqual([0, 0]);
+});
+
+it('does not take a client that is still sending for one that has stalled', async () => {
+  const stack = new Stack();
+  const client = await blocking(stack, 200);
+  for (let second = 0; second < 120; second += 20) {
+    client.send(Buffer.concat(Array(200).fill(PAIR)));
+    await pass(stack, 10);
+    stack.clock.advance(20_000);
+    atOnce(stack.parts.clients.enforceLimits());
+  }
+  expect(client.socket.isEnded).toBe(false);
+  stack.clock.advance(61_000);
+  atOnce(stack.parts.clients.enforceLimits());
+  expect(client.socket.isEnded).toBe(true);
+});
+
+it('reads on behind a command that waits, if earlier replies are unread', async () => {
+  const stack = new Stack();
+  const client = await blocking(stack, 300, Buffer.concat([PAIR, request('BLPOP', 'list', 0)]));
+  atOnce(stack.acceptor.readAhead.noteAll(stack.parts.clients));
+  await pass(stack, 10);
+  expect(client.hasUnsent).toBe(false);
+  await stack.line('RPUSH list a');
+  expect((await readAll(stack, client)) === `${REPLIES}*2\r\n$4\r\nlist\r\n$1\r\na\r\n${REPLIES.repeat(300)}`).toBe(
+    true,
+  );
+});
+
+it('discards what follows a protocol error, so that its sender gets to read the error', async () => {
+  const stack = new Stack();
+  const client = stack.connect();
+  client.send(Buffer.concat([Buffer.from('*1\r\n?'), ...Array(300).fill(PAIR)]));
+  expect([client.hasUnsent, client.connection.inputBytes]).toEqual([false, 0]);
+  expect(await readAll(stack, client)).toMatch(/^-ERR Protocol error[^\n]*\n$/);
+});
