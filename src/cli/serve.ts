@@ -1,8 +1,11 @@
 /** `ringshard serve` and `cache`: sets up the server log, the PID file and signal handlers, and starts the server. */
+
 import { setEnvironmentData } from 'node:worker_threads';
 import { humanBytes } from '../base/human-bytes.js';
 import { isBug } from '../base/is-bug.js';
 import { Logger } from '../base/logger/index.js';
+import { testSharedReads } from '../base/socket/shared-reads.js';
+import { RUNTIME } from '../base/system/runtime.js';
 import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
 import { describePersistence } from '../lifecycle/durability/stored-data.js';
 import { Node } from '../lifecycle/node.js';
@@ -66,11 +69,17 @@ export async function serve({ config, file, warnings, defaults }: ServeLine): Pr
     logReady(server, log);
     limitYoung();
     shrinkHeapWhenIdle();
+    void reportCopiedReads(log);
   } catch (error) {
     if (isBug(error)) log.bug('the start has failed unexpectedly', error);
     log.warning(startFailure(error, config));
     exit(pidFile, log, EXIT_RUNTIME);
   }
+}
+
+async function reportCopiedReads(log: Logger): Promise<void> {
+  if (RUNTIME === 'Node.js' && !(await testSharedReads()))
+    log.notice(`Long values are copied once more: a test of reading into shared memory failed on ${process.version}`);
 }
 
 function logReady(server: Server, log: Logger): void {

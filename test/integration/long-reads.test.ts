@@ -2,12 +2,15 @@
 import { connect } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
+import { testSharedReads } from '../../src/base/socket/shared-reads.js';
+import { pathOf } from '../support/frameworks.js';
 import { binary } from '../support/memcached-binary.js';
 import { startMemcached } from '../support/memcached-server.js';
 import { Random } from '../support/random.js';
 import { request } from '../support/raw-client.js';
 import { SEED } from '../support/seed.js';
 import { useServers } from '../support/servers.js';
+import { waitFor } from '../support/wait.js';
 
 const TEXT = Array.from({ length: 200_000 }, (_, i) => i).join();
 const servers = useServers();
@@ -17,6 +20,19 @@ const WRITES = {
   text: (key: string, value: string) => Buffer.from(`set ${key} 0 0 ${value.length}\r\n${value}\r\n`),
   binary: (key: string, value: string) => binary(1, { key, value, extras: Buffer.alloc(8) }),
 };
+
+it('copies them instead on a Node.js that refuses such reads', async () => {
+  const node = [process.execPath, '--require', pathOf('test/support/no-shared-reads.cjs')];
+  const server = await servers.start({}, { node });
+  await waitFor(() => server.text.includes('Long values are copied once more'));
+  const client = await servers.open(server);
+  expect(await client.call('SET', 'long', TEXT)).toBe('OK');
+  expect((await client.call('GET', 'long')) === TEXT).toBe(true);
+});
+
+it('finds that this Node.js allows them', async () => {
+  expect(await testSharedReads()).toBe(true);
+});
 
 it(`stores values that are cut anywhere, beside pauses and clients that are killed amid theirs (SEED=${SEED})`, async () => {
   const server = await startMemcached();

@@ -11,7 +11,8 @@ import { type AddressInfo, createServer, type ListenOptions, type Server, type S
 import type { TLSSocket } from 'node:tls';
 import type { ClientSocket } from '../../base/socket/client-socket.js';
 import { PlainSocket } from '../../base/socket/plain-socket.js';
-import { asReadBuffer, takeOver } from '../../base/socket/take-over.js';
+import { asReadBuffer, canReadShared } from '../../base/socket/shared-reads.js';
+import { takeOver } from '../../base/socket/take-over.js';
 import { RUNTIME } from '../../base/system/runtime.js';
 import type { Connection } from '../connection/connection.js';
 import { MEASURE_ON_DEMAND_MAX } from '../connection/output-limit.js';
@@ -130,7 +131,7 @@ export class TcpListener {
       server.once('error', reject);
       server.listen({ ...where, backlog: this.#options.backlog }, () => {
         server.off('error', reject);
-        server.on('error', this.#options.failed);
+        server.on('error', this.#options.failed).on('connection', () => this.#acceptor.acceptBursts.note());
         this.#servers.push(server);
         resolve();
       });
@@ -252,7 +253,7 @@ export class TcpListener {
       // Memory is set aside only in proportion to what the client has sent.
       const sent = isInArgument ? length : usual.length;
       const expected = Math.min(sent * 4, this.#acceptor.intake.readBytes(this.#opened.size, LONG_READ_BYTES));
-      const space = this.#acceptor.argumentSpace(connection, expected);
+      const space = canReadShared() ? this.#acceptor.argumentSpace(connection, expected) : undefined;
       if (length < next.length || space === undefined) longReads = 0;
       else if (isInArgument && ++longReads % LONG_READS_MAX === 0) connection.yieldToOthers();
       if (space !== undefined) next = asReadBuffer(space);

@@ -19,13 +19,3 @@ export function takeOver(accepted: Socket, onread: OnReadOpts): Socket | undefin
     return undefined;
   }
 }
-
-const UNSHARED: PropertyDescriptor = { value: new ArrayBuffer(0) };
-
-/**
- * Prepares a view of shared memory for `onread`. Node.js 26 asks `view.buffer` whether it is detached, which throws for a
- * shared one. So that property is a stand-in afterwards; `subarray` gives an ordinary view again.
- */
-export function asReadBuffer(view: Uint8Array): Uint8Array {
-  return Object.defineProperty(view, 'buffer', UNSHARED);
-}
