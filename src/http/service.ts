@@ -20,7 +20,7 @@ import type { HttpRequest, HttpResponse } from './messages.js';
 import { KEEP_ALIVE_EXTRA_MS, openConnection, type PlainConnection, type PlainPort } from './plain/connection.js';
 import { Problem, type ProblemFormat, problemOf, sendProblem } from './problem.js';
 import { Router } from './router.js';
-import { Upgrades } from './upgrade.js';
+import { RequestWithOffer, Upgrades } from './upgrade.js';
 
 /** The port for `http-port auto`. */
 const DEFAULT_PORT = 8080;
@@ -138,6 +138,7 @@ export class HttpService {
       listener.listen({ host, port, ipv6Only: true, backlog: this.#server.config.current.tcpBacklog }, () => {
         listener.off('error', reject);
         listener.on('error', (error) => this.#server.clients.failed(error));
+        listener.on('connection', () => this.#server.acceptor.acceptBursts.note());
         this.#listeners.push(listener);
         const address = listener.address();
         resolve(typeof address === 'object' && address !== null ? address.port : port);
@@ -155,9 +156,12 @@ export class HttpService {
       keepAliveTimeout: Math.min(timerMs(current.httpKeepAlive), TIMER_MAX_MS - KEEP_ALIVE_EXTRA_MS),
       connectionsCheckingInterval: CHECK_MS,
       noDelay: true,
+      IncomingMessage: RequestWithOffer,
     };
     const listener = createServer(options, (req, res) => this.#serve(req, res, protocol));
     listener.maxHeadersCount = MAX_HEADERS;
+    // Node would otherwise drop the responses of a client that has closed its sending side. There is no option for it.
+    Object.assign(listener, { httpAllowHalfOpen: true });
     // `close` calls this too. Node takes a connection for idle while its response is still being sent.
     const closeIdle = listener.closeIdleConnections.bind(listener);
     listener.closeIdleConnections = () => {
@@ -207,6 +211,7 @@ export class HttpService {
         return;
       }
       if (this.#isUnref) socket.unref();
+      socket.allowHalfOpen = true;
       count++;
       this.#connections++;
       openConnection(socket, port).once('close', () => {

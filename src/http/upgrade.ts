@@ -1,6 +1,6 @@
 /** WebSocket upgrades. They pass the usual checks (request-checks.ts), and unlisted origins are refused outright. */
 
-import { type IncomingMessage, ServerResponse } from 'node:http';
+import { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebSocket, WebSocketServer } from 'ws';
 import type { User } from '../acceptor/acl/user.js';
@@ -23,13 +23,33 @@ function hasBody({ headers }: IncomingMessage): boolean {
   return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) !== 0;
 }
 
+const offersWebSocket = ({ headers }: IncomingMessage): boolean => headers.upgrade?.toLowerCase() === 'websocket';
+
+/** The requests that Node's parser has taken for upgrades. */
+const offers = new WeakSet<IncomingMessage>();
+
+/**
+ * Makes `node:http` serve a request like any other if it offers a protocol but WebSocket, as Java's client and
+ * `curl --http2` do. Node decides by this property. Its option `shouldUpgradeCallback` is missing before 22.21.
+ */
+export class RequestWithOffer extends IncomingMessage {
+  get upgrade(): boolean {
+    return offers.has(this) && (this.method === 'CONNECT' || offersWebSocket(this));
+  }
+
+  set upgrade(isOffered: boolean | null) {
+    if (isOffered) offers.add(this);
+    else offers.delete(this);
+  }
+}
+
 export class Upgrades {
   readonly #context: HttpContext;
   readonly #serveOrdinary: (req: IncomingMessage, res: ServerResponse) => void;
   #library: Promise<WebSocketServer> | undefined;
   #chat: Promise<Chat> | undefined;
 
-  /** `serveOrdinary` handles requests to upgrade to any other protocol; their Upgrade header is ignored. */
+  /** `serveOrdinary` gets the offers of other protocols, on a runtime that does not go by `RequestWithOffer`. */
   constructor(context: HttpContext, serveOrdinary: (req: IncomingMessage, res: ServerResponse) => void) {
     this.#context = context;
     this.#serveOrdinary = serveOrdinary;
@@ -40,10 +60,17 @@ export class Upgrades {
     // An error closes the socket, and nothing else needs doing.
     socket.on('error', () => {});
     const res = new ServerResponse(req);
-    res.assignSocket(socket);
+    try {
+      res.assignSocket(socket);
+    } catch {
+      // The request was pipelined behind one that has no response yet.
+      socket.destroy();
+      return;
+    }
     res.shouldKeepAlive = false;
-    res.once('finish', () => socket.end());
-    if (req.headers.upgrade?.toLowerCase() !== 'websocket' && !hasBody(req)) {
+    // Nobody reads this socket, so it would never notice that the client has closed it too.
+    res.once('finish', () => socket.resume().end(() => socket.destroy()));
+    if (!offersWebSocket(req) && !hasBody(req)) {
       this.#serveOrdinary(req, res);
       return;
     }
@@ -66,7 +93,7 @@ export class Upgrades {
     const { server, tickets } = this.#context;
     const { method, headers } = req;
     const target = targetOf(req.url ?? '/');
-    if (headers.upgrade?.toLowerCase() !== 'websocket') {
+    if (!offersWebSocket(req)) {
       throw new Problem(400, `'${headers.upgrade}' can't be upgraded to, least of all with a body`);
     }
     const user = admit(server, req, res, target, tickets.userOf(target.query, server.elapsed()));

@@ -10,6 +10,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { MAJORS, programOf } from '../../scripts/ci/node-versions.mjs';
 import { type Authority, makeAuthority, writeFiles } from '../support/certificates.js';
 import { freePort } from '../support/free-port.js';
+import { requestText, Wire } from '../support/http/wire.js';
 import { RawClient, request } from '../support/raw-client.js';
 import { IS_THOROUGH } from '../support/seed.js';
 import { runProgram } from '../support/server-process.js';
@@ -95,6 +96,13 @@ describe.each(IS_THOROUGH ? VERSIONS : OTHERS)('Node.js %i', (_, node) => {
     const web = `http://127.0.0.1:${ports.http}/v1/keys`;
     expect((await fetch(`${web}/page`, { method: 'PUT', body: LONG })).ok).toBe(true);
     expect(await (await fetch(`${web}/page`)).text()).toBe(LONG);
+
+    const wire = await Wire.open(web);
+    const offer = ['Connection: Upgrade', 'Upgrade: h2c'];
+    await wire.send(requestText('PUT /v1/keys/offer', offer, 'value')).statuses(1);
+    wire.socket.end(requestText('PUT /v1/keys/offer', offer, 'other'));
+    expect(await wire.statuses()).toEqual([201, 204]);
+    expect(server.text).not.toContain('Long values are copied');
 
     await Promise.all([
       expectLoad(node, `redis://127.0.0.1:${server.port}`),

@@ -66,7 +66,7 @@ export class Client {
   /** This in-process client carries the HTTP requests of many clients. */
   isShared = false;
   /** The socket of the one HTTP request that the client serves. */
-  origin: { readonly destroyed: boolean } | undefined;
+  origin: { readonly destroyed: boolean; readonly readableEnded: boolean } | undefined;
   /** The last command or subcommand that the acceptor handled for this client. */
   lastLocal: Command | undefined;
   /** The connection came from this machine. */

@@ -107,5 +107,8 @@ export function openEventStream(
     return undefined;
   }
   context.listeners.add(listener);
+  // A stream has no end, so a client that has closed its sending side counts as gone.
+  if (socket.readableEnded) setImmediate(() => socket.end());
+  else socket.once('end', () => socket.end());
   return listener;
 }

@@ -62,6 +62,8 @@ export class PlainConnection implements Outlet {
   #isPaused = false;
   /** Responses can be sent. Cheaper to ask than the socket. */
   #isOpen = true;
+  /** The client has closed its sending side. */
+  #isInputEnded = false;
   #isHandedOver = false;
   #patience: NodeJS.Timeout | undefined;
   #idle: NodeJS.Timeout | undefined;
@@ -108,7 +110,7 @@ export class PlainConnection implements Outlet {
     this.#head = head;
     if (!isPlain || end > length) {
       this.#unread = kept(bytes, 0, length);
-      if (isPlain) this.#awaitInput();
+      if (isPlain && !this.#isInputEnded) this.#awaitInput();
       else this.#handOver();
       return;
     }
@@ -145,7 +147,7 @@ export class PlainConnection implements Outlet {
 
   ended(): void {
     if (!this.#response?.writableEnded || this.#output.writableNeedDrain || !this.#isOpen) return;
-    if (!this.#head?.fields.keepsAlive) {
+    if (!this.#head?.fields.keepsAlive || (this.#isInputEnded && this.#unread === NOTHING)) {
       this.#socket.destroySoon();
       return;
     }
@@ -163,16 +165,13 @@ export class PlainConnection implements Outlet {
     if (this.#response === undefined && this.#unread === NOTHING) this.destroy();
   }
 
-  /** Like `node:http`, takes a client that has closed its side to be gone. */
+  /** The requests that have arrived are still answered. */
   #inputEnded(): void {
     if (this.#isHandedOver) return;
-    if (this.#response === undefined && this.#unread !== NOTHING) {
-      this.#handOver();
-      this.#socket.emit('end');
-    } else {
-      this.#isOpen = false;
-      this.#output.end();
-    }
+    this.#isInputEnded = true;
+    if (this.#response !== undefined) return;
+    if (this.#unread === NOTHING) this.#output.end();
+    else this.#handOver();
   }
 
   #handOver(): void {
@@ -184,6 +183,7 @@ export class PlainConnection implements Outlet {
     this.#port.handOver(this.#socket);
     // Not `unshift`, whose bytes the parser's own next read could overtake.
     if (unread !== NOTHING) this.#socket.emit('data', unread);
+    if (this.#isInputEnded) this.#socket.emit('end');
   }
 
   #leave(): void {

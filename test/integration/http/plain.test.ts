@@ -1,5 +1,6 @@
 /** The life of a connection that begins with plain requests. test/fuzz/http compares the responses. */
 import { once } from 'node:events';
+import { connect } from 'node:net';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { countNodeRequests, requestText, Wire } from '../../support/http/wire.js';
@@ -90,6 +91,56 @@ it('ends when the client closes its side, and frees its place', async () => {
     expect(await wire.statuses()).toEqual(expected);
     await iterations();
   }
+});
+
+const H2C = ['Connection: Upgrade, HTTP2-Settings', 'HTTP2-Settings: AAEAAEAA', 'Upgrade: h2c'];
+
+it('ignores an offer of HTTP/2, also with a body that comes later, and stays open', async () => {
+  const wire = await (await started()).open();
+  await wire.send(requestText('PUT /v1/keys/a', H2C, 'old')).statuses(1);
+  wire.send(requestText('PUT /v1/keys/a', [...H2C, 'Transfer-Encoding: chunked']));
+  await iterations();
+  await wire.send('3\r\nnew\r\n0\r\n\r\n').statuses(2);
+  await wire.send(requestText('GET /v1/keys/a', H2C)).statuses(3);
+  expect(await wire.send(requestText('GET /livez', H2C)).statuses(4)).toEqual([201, 204, 200, 200]);
+  expect(wire.responses[2]?.body).toBe('new');
+  wire.socket.destroy();
+});
+
+const WEB_SOCKET = ['Connection: Upgrade', 'Upgrade: websocket'];
+
+it.each([
+  ['a refused upgrade', requestText('GET /v1/nothing', WEB_SOCKET)],
+  ['a refused upgrade with a body', requestText('PUT /v1/keys/a', [...WEB_SOCKET, 'Content-Length: 3'])],
+  ['an upgrade in a pipeline', requestText('GET /v1/info') + requestText('GET /v1/nothing', WEB_SOCKET)],
+  ['an offer of HTTP/2', requestText('PUT /v1/keys/a', [...H2C, 'Content-Length: 3'])],
+  ['an event stream', requestText('GET /v1/channels/news')],
+])('frees its place when the client leaves after %s', async (_, text) => {
+  const { url, open } = await started({ httpMaxConnections: 1, httpHeartbeat: 3600 });
+  const socket = connect({ host: '127.0.0.1', port: Number(new URL(url).port), allowHalfOpen: true });
+  socket.on('error', () => {}).resume();
+  await new Promise((resolve) => socket.write(text, resolve));
+  await iterations(100);
+  socket.end('one');
+  await waitFor(async () => {
+    const wire = (await open()).send(requestText('GET /livez', ['Connection: close']));
+    return (await wire.statuses())[0] === 200;
+  });
+  socket.destroy();
+});
+
+it.each([
+  ['plain', PUT, [201]],
+  ['plain, in a pipeline', PUT + GET + requestText('GET /livez') + GET, [201, 200, 200, 200]],
+  ['handed over', requestText('GET /livez') + PUT + GET, [200, 201, 200]],
+])('answers a client that has closed its sending side, however late: %s', async (_, text, expected) => {
+  const { client, open } = await started();
+  await client.call('CLIENT', 'PAUSE', 600_000, 'WRITE');
+  const wire = await open();
+  await new Promise<void>((resolve) => wire.socket.end(text, resolve));
+  await iterations(100);
+  await client.call('CLIENT', 'UNPAUSE');
+  expect(await wire.statuses()).toEqual(expected);
 });
 
 it('is closed by shutdown, with 503 for an incomplete upload', async () => {

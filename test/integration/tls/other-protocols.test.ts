@@ -1,5 +1,6 @@
 /** memcached's protocols and HTTP over TLS, on the same keys. */
 import { request as httpsRequest } from 'node:https';
+import { text as textOf } from 'node:stream/consumers';
 import { connect } from 'node:tls';
 import { describe, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
@@ -42,6 +43,17 @@ describe('HTTPS', () => {
     expect(await (await fetch(`${server.httpUrl}/v1/keys/a`)).text()).toBe(value);
     expect((await ask(`${server.httpsUrl}/metrics`)).text).toMatch(/^ringshard_tls_handshakes_total [1-9]/m);
     expect((await ask(`${server.httpsUrl}/metrics`)).text).toMatch(/^ringshard_tls_certificate_expiry_seconds \d{10}/m);
+  });
+
+  it('answers a client that has closed its sending side', async () => {
+    const server = await start({ httpTlsPort: 'any' });
+    const admin = await open(server.port);
+    await admin.call('CLIENT', 'PAUSE', 600_000, 'WRITE');
+    const socket = connect({ port: Number(new URL(server.httpsUrl as string).port), ca: world().authority.cert });
+    const response = textOf(socket.end('PUT /v1/keys/a HTTP/1.1\r\nHost: localhost\r\nContent-Length: 1\r\n\r\nx'));
+    await waitFor(async () => String(await admin.call('INFO', 'clients')).includes('blocked_clients:1'));
+    await admin.call('CLIENT', 'UNPAUSE');
+    expect(await response).toMatch(/^HTTP\/1.1 201 /);
   });
 
   it('works with plain HTTP disabled', async () => {

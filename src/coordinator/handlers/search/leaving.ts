@@ -29,7 +29,8 @@ export async function untilClientLeaves<T>(
   let deadline: number | undefined;
   const hasLeft = (): boolean | undefined => {
     if (connection.closed) return true;
-    if (connection.socket.inProcess) return client.origin?.destroyed;
+    // An aborted HTTP request looks like a half-closed one, which then gets LEFT as its response.
+    if (connection.socket.inProcess) return client.origin?.destroyed || client.origin?.readableEnded;
     if (!connection.ended || !isUnlimited) return false;
     deadline ??= server.now() + TIMEOUT_MS;
     return server.now() >= deadline;

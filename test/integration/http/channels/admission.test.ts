@@ -155,16 +155,10 @@ describe('an upgrade request', () => {
       [`GET /v1/keys/a HTTP/1.1\r\n${upgrade('websocket')}${wanted}\r\n`, '404'],
       [`GET /v1/socket?tikcet=1 HTTP/1.1\r\n${upgrade('websocket')}${wanted}\r\n`, '400'],
       [`GET /v1/socket HTTP/1.1\r\n${upgrade('websocket')}\r\n`, '400'],
-      [`PUT /v1/keys/a HTTP/1.1\r\n${upgrade('h2c')}Content-Length: 1\r\n\r\nx`, '400'],
+      [`PUT /v1/keys/a HTTP/1.1\r\n${upgrade('websocket')}Content-Length: 1\r\n\r\nx`, '405'],
     ];
     for (const [request = '', status] of cases) expect(await sendRaw(http, request)).toMatch(`HTTP/1.1 ${status} `);
     expect((await http.ask('GET', '/v1/keys/a')).status).toBe(404);
-  });
-
-  it('for another protocol is served as an ordinary request', async () => {
-    const http = await start();
-    const answer = await sendRaw(http, `GET /livez HTTP/1.1\r\n${upgrade('h2c')}\r\n`);
-    expect(answer).toMatch(/^HTTP\/1\.1 200 [\s\S]*"status":"ok"/);
   });
 });
 
