@@ -1,13 +1,16 @@
 /**
- * `npm run sites`: installs PHP and django-redis from Debian, for test/ecosystem/sites. MediaWiki's packages are only
- * unpacked, because they depend on a web server, which Debian would start.
+ * `npm run sites`: installs PHP, Java and clients of Redis from Debian, for test/ecosystem/sites. MediaWiki's packages are
+ * only unpacked, because they depend on a web server, which Debian would start.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { MEDIAWIKI } from './ci/programs.mjs';
 
-const PACKAGES = ['php-cli', 'php-intl', 'php-mbstring', 'php-redis', 'php-sqlite3', 'php-xml', 'python3-django-redis'];
+const PACKAGES = [
+  ...['php-cli', 'php-intl', 'php-mbstring', 'php-redis', 'php-sqlite3', 'php-xml'],
+  ...['python3-django-redis', 'python3-redis', 'ruby-redis', 'default-jdk-headless'],
+];
 
 const run = (program, args, cwd) => execFileSync(program, args, { cwd, stdio: ['ignore', 'inherit', 'inherit'] });
 const isInstalled = (name) => spawnSync('dpkg-query', ['--status', name]).stdout?.includes(' ok installed');
@@ -30,4 +33,4 @@ if (!existsSync(MEDIAWIKI)) {
   renameSync(code, MEDIAWIKI);
   rmSync(folder, { recursive: true });
 }
-console.log('PHP, MediaWiki and django-redis are installed.');
+console.log('The sites and clients are installed.');
