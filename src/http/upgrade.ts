@@ -18,11 +18,6 @@ const CHAT_SOCKET_PATH = '/chat/socket';
 /** Takes over the WebSocket after the handshake. */
 type Serve = (web: WebSocket) => void;
 
-/** Node does not read the body of an upgrade request. */
-function hasBody({ headers }: IncomingMessage): boolean {
-  return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) !== 0;
-}
-
 const offersWebSocket = ({ headers }: IncomingMessage): boolean => headers.upgrade?.toLowerCase() === 'websocket';
 
 /** The requests that Node's parser has taken for upgrades. */
@@ -49,7 +44,7 @@ export class Upgrades {
   #library: Promise<WebSocketServer> | undefined;
   #chat: Promise<Chat> | undefined;
 
-  /** `serveOrdinary` gets the offers of other protocols, on a runtime that does not go by `RequestWithOffer`. */
+  /** `serveOrdinary` gets the offers of other protocols, on Bun, which does not go by `RequestWithOffer`. */
   constructor(context: HttpContext, serveOrdinary: (req: IncomingMessage, res: ServerResponse) => void) {
     this.#context = context;
     this.#serveOrdinary = serveOrdinary;
@@ -70,7 +65,7 @@ export class Upgrades {
     res.shouldKeepAlive = false;
     // Nobody reads this socket, so it would never notice that the client has closed it too.
     res.once('finish', () => socket.resume().end(() => socket.destroy()));
-    if (!offersWebSocket(req) && !hasBody(req)) {
+    if (!offersWebSocket(req)) {
       this.#serveOrdinary(req, res);
       return;
     }
@@ -93,9 +88,6 @@ export class Upgrades {
     const { server, tickets } = this.#context;
     const { method, headers } = req;
     const target = targetOf(req.url ?? '/');
-    if (!offersWebSocket(req)) {
-      throw new Problem(400, `'${headers.upgrade}' can't be upgraded to, least of all with a body`);
-    }
     const user = admit(server, req, res, target, tickets.userOf(target.query, server.elapsed()));
     if (user === undefined) throw new Problem(405, 'not here');
     const { origin } = headers;

@@ -13,14 +13,10 @@ const BODY_MAX = 128 * 1024;
 const START = /^(GET|PUT|POST|DELETE) (\/[!"$-~]*) /;
 const FIELD = /^[\w-]+: (?:[!-~](?:[ -~]*[!-~])?)?$/;
 const LENGTH = /^(?:0|[1-9]\d{0,5})$/;
-/** Headers that `node:http` or its parser acts on, besides Connection, Content-Length and Host. */
-const SPECIAL: ReadonlySet<string> = new Set([
-  'transfer-encoding',
-  'upgrade',
-  'expect',
-  'proxy-connection',
-  'set-cookie',
-]);
+/** Headers that `node:http` or its parser acts on, besides Connection, Content-Length, Host and Upgrade. */
+const SPECIAL: ReadonlySet<string> = new Set(['transfer-encoding', 'expect', 'proxy-connection', 'set-cookie']);
+/** The Connection header of an offer of HTTP/2. Java's client makes one in every request, and it is ignored. */
+const OFFER = 'upgrade, http2-settings';
 
 /** All that follows the target. Requests may share it, so nobody may change the headers. */
 interface Fields {
@@ -72,7 +68,8 @@ function fieldsOf(text: string): Fields | undefined {
   if (headers.host === undefined || !LENGTH.test(length) || Number(length) > BODY_MAX) return undefined;
   const usual = version === 'HTTP/1.1' ? 'keep-alive' : 'close';
   const connection = headers.connection?.toLowerCase() ?? usual;
-  if (connection !== usual && connection !== 'close') return undefined;
+  const isOffer = headers.upgrade === 'h2c' && connection === OFFER && version === 'HTTP/1.1';
+  if (!isOffer && (headers.upgrade !== undefined || (connection !== usual && connection !== 'close'))) return undefined;
   const keepsAlive = connection !== 'close';
   return { text, httpVersion: version.slice(-3), headers, rawHeaders, bodyLength: Number(length), keepsAlive };
 }

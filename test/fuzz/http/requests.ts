@@ -33,7 +33,9 @@ export function usualRequest(random: Random, isUpstash: boolean): string {
 
 const ODD_LINES = [
   ...['0', '+0', '00', '-1', '0, 0', '0x0', '0e0', ''].map((length) => `Content-Length: ${length}`),
-  ...['close', 'close, TE', 'upgrade\r\nUpgrade: h2c', ''].map((value) => `Connection: ${value}`),
+  ...['close', 'close, TE', 'upgrade\r\nUpgrade: h2c', 'Upgrade, HTTP2-Settings\r\nUpgrade: h2c', ''].map(
+    (value) => `Connection: ${value}`,
+  ),
   ...['Transfer-Encoding: chunked', 'Transfer-Encoding : chunked', 'Proxy-Connection: close', 'Expect: more'],
   ...['A: b\r\n c', 'A: b\nB: c', 'A: b\rB: c', 'A: \0', ': a', 'A', '__proto__: a', 'Set-Cookie: a'],
   `Long: ${'x'.repeat(3000)}`,

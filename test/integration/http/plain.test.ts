@@ -107,6 +107,13 @@ it('ignores an offer of HTTP/2, also with a body that comes later, and stays ope
   wire.socket.destroy();
 });
 
+it('ignores such offers in a pipeline', async () => {
+  const wire = await (await started()).open();
+  wire.send(requestText('PUT /v1/keys/a', H2C, 'value') + requestText('GET /v1/keys/a', H2C) + GET);
+  expect(await wire.statuses(3)).toEqual([201, 200, 200]);
+  wire.socket.destroy();
+});
+
 const WEB_SOCKET = ['Connection: Upgrade', 'Upgrade: websocket'];
 
 it.each([
