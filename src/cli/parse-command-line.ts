@@ -8,6 +8,7 @@ import {
   ConfigError,
   exactEnvironment,
   findOption,
+  hasLog,
   lastOf,
   type Machine,
   type ReadFile,
@@ -36,6 +37,9 @@ const CACHE_CLUSTER: Partial<Config> = {
   clusterMissWhenDown: true,
 };
 const FILE_NAMED_CACHE = "'cache' is taken as the config file of that name. For the command, rename the file";
+const SAVING_CACHE =
+  'The configuration file turns on save points, so after a crash this cache serves keys that were deleted or changed ' +
+  'since its last save. Set save "" in the file, or give --save on the command line if that is intended';
 
 export interface ServeLine {
   readonly kind: 'serve';
@@ -44,6 +48,8 @@ export interface ServeLine {
   readonly file?: string;
   /** The command's own defaults, if it has any. */
   readonly defaults?: Partial<Config>;
+  /** Whether `save` is set explicitly, on a server that is not a cache. */
+  readonly hasChosenSaving: boolean;
   /** For the server log. */
   readonly warnings: readonly string[];
 }
@@ -79,14 +85,28 @@ export function parseCommandLine(
     const readInDir: ReadFile = (path) => readFile(dir === undefined ? path : resolveOptionPath({ dir }, path));
     const assignments = [...inFile, ...readEnvironment(environment, readInDir), ...flags];
     const hasFile = file !== undefined || request.options.some(isInclude);
-    const own = args[0] === 'cache' ? { defaults: lastWordOf('join', assignments) ? CACHE_CLUSTER : CACHE } : {};
+    const isCache = args[0] === 'cache';
+    const own = isCache ? { defaults: lastWordOf('join', assignments) ? CACHE_CLUSTER : CACHE } : {};
     const resolved = resolveConfig(assignments, machine, own.defaults, hasFile);
     const path = file === undefined || file === '-' ? {} : { file: resolve(machine.directory, file) };
-    return { kind: 'serve', ...resolved, ...path, ...own };
+    return { kind: 'serve', ...resolved, ...savingOf(resolved, assignments, isCache), ...path, ...own };
   } catch (error) {
     if (error instanceof ConfigError) return { kind: 'error', message: `ringshard: ${error.message}` };
     throw error;
   }
+}
+
+/** A cache warns of a file's save points: the default ones, and those that a file from Redis often spells out. */
+function savingOf(
+  { config, warnings }: Pick<ServeLine, 'config' | 'warnings'>,
+  assignments: readonly Assignment[],
+  isCache: boolean,
+): Pick<ServeLine, 'warnings' | 'hasChosenSaving'> {
+  const given = lastOf('save', assignments);
+  if (!isCache) return { warnings, hasChosenSaving: given !== undefined };
+  // With a log, a start does not go back to the saved file.
+  const savesByFile = config.save.length !== 0 && !hasLog(config) && (given?.origin.kind ?? 'file') === 'file';
+  return { warnings: savesByFile ? [...warnings, SAVING_CACHE] : warnings, hasChosenSaving: false };
 }
 
 function isConfigFile(path: string, readFile: ReadFile): boolean {

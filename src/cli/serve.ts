@@ -7,7 +7,7 @@ import { Logger } from '../base/logger/index.js';
 import { testSharedReads } from '../base/socket/shared-reads.js';
 import { RUNTIME } from '../base/system/runtime.js';
 import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
-import { describePersistence } from '../lifecycle/durability/stored-data.js';
+import { describePersistence, warningsOnFiles } from '../lifecycle/durability/stored-data.js';
 import { Node } from '../lifecycle/node.js';
 import type { Address, Server } from '../lifecycle/server.js';
 import { formatAddress } from '../rings/messages/peer-address.js';
@@ -24,7 +24,7 @@ import { StopSignals } from './stop-signals.js';
 /** A thread takes 10 MiB for each shard, which is not worth it while the main thread has time to spare. */
 const DEFERRAL = { busyMs: 200, withLog: true };
 
-export async function serve({ config, file, warnings, defaults }: ServeLine): Promise<void> {
+export async function serve({ config, file, warnings, defaults, hasChosenSaving }: ServeLine): Promise<void> {
   // There is no host program, so the threads run the process's preloads too (bundle/start-thread.ts).
   setEnvironmentData('ringshard:standalone', true);
   const limitYoung = prepareYoungLimit();
@@ -52,6 +52,7 @@ export async function serve({ config, file, warnings, defaults }: ServeLine): Pr
   onNpmGone(() => signals.abandoned(), true);
   try {
     pidFile.create();
+    for (const warning of warningsOnFiles(config, hasChosenSaving)) log.warning(warning);
     const { server } = await Node.start({
       config: live,
       log,

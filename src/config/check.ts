@@ -10,7 +10,7 @@ import { isDiskless, memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './
 import { NO_DATABASE } from './options/leaderless.js';
 import { type Config, type OptionName, propertyOf } from './options/table.js';
 import { parsePeers, problemWithPeers } from './peers.js';
-import { type Assignment, labelOf, lastOf, locationPrefix } from './sources/assignment.js';
+import { type Assignment, labelOf, lastOf, locationPrefix, readAssignment } from './sources/assignment.js';
 import { formatMemory } from './text/memory-text.js';
 
 /** Throws a `ConfigError` if individually valid values conflict. Returns warnings for the conflicts it tolerates. */
@@ -29,7 +29,9 @@ export function checkConstraints(
   const { maxmemory, shards } = config;
   const [least, most] = [shards * SHARD_MIN_BYTES, shards * SHARD_MAX_BYTES];
   const given = `${sourceLabel('maxmemory', assignments)} ${formatMemory(maxmemory)}`;
-  const warnings = [...idleDatabaseRules(config, assignments), ...overriddenAppendonly(config, assignments)];
+  const warnings = [idleDatabaseRules, overriddenAppendonly, unexpectedEviction].flatMap((check) =>
+    check(config, assignments),
+  );
   if (maxmemory < least) {
     const problem = `${given} is too little for ${count(shards)}: at least ${formatMemory(least)}${shards === 1 ? '' : ', or fewer shards'}`;
     // Only a warning in a file: CONFIG SET accepts such a value, as in Redis, and CONFIG REWRITE saves it.
@@ -65,6 +67,16 @@ function idleDatabaseRules(config: Config, assignments: readonly Assignment[]): 
       return Number(number) === config.leaderlessDatabase ? [`${problem}: it is the leaderless database`] : [];
     }),
   );
+}
+
+/** In Redis, `maxmemory 0` turns eviction off. Under `noeviction`, clients learn of the limit by an error. */
+function unexpectedEviction({ maxmemory, maxmemoryPolicy }: Config, assignments: readonly Assignment[]): string[] {
+  const given = lastOf('maxmemory', assignments);
+  if (given === undefined || readAssignment(given) !== 0 || maxmemoryPolicy === 'noeviction') return [];
+  return [
+    `${sourceLabel('maxmemory', assignments)} 0 is not unlimited here: ${maxmemoryPolicy} evicts keys beyond ` +
+      `${humanBytes(maxmemory)}. Give maxmemory a size, or set maxmemory-policy noeviction to keep all keys`,
+  ];
 }
 
 /** Bun cannot begin TLS on a socket that it has already accepted. */

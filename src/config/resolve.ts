@@ -120,8 +120,21 @@ function notesOn(config: Config, assignments: readonly Assignment[]): readonly s
     const note = option.note?.(value);
     const lines = note === undefined ? [] : [`${option.name} ${shown}: ${note}`];
     if (wasClamped(assignment, value)) lines.push(`${option.name} ${assignment.words[0]} is taken as ${shown}`);
-    return lines;
+    return [...lines, ...notesOnPadding(assignment)];
   });
+}
+
+/**
+ * White space around a secret is invisible in a file or a variable, and clients that lack it cannot log in. It is not
+ * stripped, because clients that read the same source have it too.
+ */
+function notesOnPadding({ option, words: [word = ''], origin }: Assignment): string[] {
+  if (!option.secret || option.type.manyWords || origin.kind !== 'environment') return [];
+  if (!/^[ \t\r\n]|[ \t\r\n]$/.test(word)) return [];
+  return [
+    `${origin.variable} gives a value that begins or ends with white space, which counts as a part of ${option.name}: ` +
+      'remove it, unless all who use this secret have it too',
+  ];
 }
 
 /** Whether the given number was clamped to the supported range. */

@@ -72,6 +72,40 @@ export class StoredData {
   }
 }
 
+/**
+ * Warnings for a server that is about to start with old data. `hasChosenSaving`: its operator has set `save`, and so
+ * expects of the saved file what Redis would do.
+ */
+export function warningsOnFiles(config: Config, hasChosenSaving: boolean): string[] {
+  const warnings: string[] = [];
+  const path = savedFile(config);
+  const savedMs = timeOf(path);
+  const aof = newestAof(config);
+  if (aof !== undefined && aof.ms > (savedMs ?? 0) && !hasLogIn(logDirectory(config))) {
+    warnings.push(
+      `${aof.path} is Redis's AOF, which is not read, and ${savedMs === undefined ? `there is no ${path}` : `${path} is older`}. ` +
+        'To keep its writes: start Redis on it, run SHUTDOWN SAVE, and start this server in a directory with only the saved file',
+    );
+  }
+  if (savedMs !== undefined && !hasLog(config) && config.save.length === 0 && !hasChosenSaving) {
+    warnings.push(
+      `${path} is loaded at every start, but nothing is saved: a restart loses the later writes, and brings deleted keys ` +
+        "back. Set 'appendonly yes' or 'save' to keep the data, or remove the file to start empty",
+    );
+  }
+  return warnings;
+}
+
+/** Redis 6 has one file in `dir`. Later versions have several in `appenddirname`, whose names begin alike. */
+function newestAof(config: Config): { readonly path: string; readonly ms: number } | undefined {
+  const { dir, appendfilename } = config;
+  const directory = logDirectory(config);
+  const parts = namesIn(directory).filter((name) => name.startsWith(`${appendfilename}.`));
+  return [join(dir, appendfilename), ...parts.map((name) => join(directory, name))]
+    .map((path) => ({ path, ms: timeOf(path) ?? 0 }))
+    .sort((a, b) => b.ms - a.ms)[0];
+}
+
 /** Describes in one sentence how data is persisted. */
 export function describePersistence(config: Config): string {
   if (isDiskless(config))
@@ -119,13 +153,17 @@ export function hasLogIn(directory: string): boolean {
 }
 
 function lastWritten(directory: string): number | undefined {
+  const times = namesIn(directory)
+    .filter((name) => SEGMENT.test(name))
+    .map((name) => timeOf(join(directory, name)) ?? 0);
+  return times.length === 0 ? undefined : Math.max(...times);
+}
+
+function namesIn(directory: string): string[] {
   try {
-    const times = readdirSync(directory)
-      .filter((name) => SEGMENT.test(name))
-      .map((name) => timeOf(join(directory, name)) ?? 0);
-    return times.length === 0 ? undefined : Math.max(...times);
+    return readdirSync(directory);
   } catch {
-    return undefined;
+    return [];
   }
 }
 

@@ -248,3 +248,53 @@ describe('cache', () => {
     for (const [, words] of examples) expect(config(`${words}`.split(' ')).maxmemoryPolicy).toMatch(/^allkeys/);
   });
 });
+
+describe('warnings of surprises', () => {
+  function warnings(args: string, environment: Record<string, string> = {}): readonly string[] {
+    const files: Record<string, string> = { plain: 'port 1', saving: 'save 900 1', never: 'save ""', ...environment };
+    const line = parseCommandLine(args.split(' '), environment, (path) => files[path] ?? readFile(path), machine);
+    if (line.kind !== 'serve') throw new Error(JSON.stringify(line));
+    return line.warnings;
+  }
+
+  it.each(['cache plain', 'cache saving', 'cache --include plain'])('%s names its save points', (args) => {
+    expect(warnings(args)).toEqual([expect.stringMatching(/turns on save points.*Set save ""/)]);
+  });
+
+  it('names an eviction that maxmemory 0 turns off in Redis', () => {
+    expect(warnings('--maxmemory 0 --maxmemory-policy volatile-lru')).toEqual([
+      expect.stringMatching(/^--maxmemory 0 is not unlimited here: volatile-lru evicts keys beyond/),
+    ]);
+  });
+
+  it.each([
+    'cache',
+    'cache never',
+    'cache plain --save 60 1',
+    'cache plain --appendonly yes',
+    'cache plain --join a:1',
+    'serve plain',
+    '--maxmemory 0',
+    '--maxmemory 1gb --maxmemory-policy allkeys-lru',
+  ])('%s has none', (args) => {
+    expect(warnings(args)).toEqual([]);
+  });
+
+  it.each<Record<string, string>>([
+    { RINGSHARD_PASSWORD_FILE: 'file', file: 'hunter2  \n' },
+    { RINGSHARD_PASSWORD_FILE: 'file', file: '\thunter2' },
+    { RINGSHARD_PASSWORD: 'hunter2\n' },
+    { RINGSHARD_CLUSTER_SECRET_FILE: 'file', file: 'hunter2-hunter2-hunter2 \r\n' },
+  ])('names the white space around a secret, but not the secret: %j', (environment) => {
+    const lines = warnings('serve', environment);
+    expect(lines).toEqual([expect.stringMatching(/^RINGSHARD_\w+ gives a value that begins or ends with white space/)]);
+    expect(lines.join()).not.toContain('hunter2');
+  });
+
+  it('keeps the white space of a secret, and says nothing of a line end or of inner spaces', () => {
+    expect(parseCommandLine([], { RINGSHARD_PASSWORD_FILE: 'file' }, () => 'a \n', machine)).toMatchObject({
+      config: { requirepass: 'a ' },
+    });
+    expect(warnings('serve', { RINGSHARD_PASSWORD_FILE: 'file', file: 'a b\r\n' })).toEqual([]);
+  });
+});
