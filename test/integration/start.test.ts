@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runProgram } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
+import { waitFor } from '../support/wait.js';
 
 const servers = useServers();
 
@@ -83,6 +84,33 @@ describe('start', () => {
     expect(await client.call('CONFIG', 'REWRITE')).toBe('OK');
     await first.kill();
     expect((await servers.start({ dir }, { args })).output).toContain('(noeviction)');
+  });
+
+  it('warns a cache of the save points of its file, and then of the saved file that they have left', async () => {
+    const dir = folder();
+    const args = ['cache', join(dir, 'ringshard.conf')];
+    writeFileSync(args[1] as string, '');
+    const first = await servers.start({ dir }, { args });
+    expect(first.output).toContain('# The configuration file turns on save points');
+    expect(await (await servers.open(first)).call('SAVE')).toBe('OK');
+    await first.kill();
+    writeFileSync(args[1] as string, 'save ""');
+    const { output } = await servers.start({ dir }, { args });
+    expect(output).toContain('dump.rdb is loaded at every start');
+    expect(output).not.toContain('save points');
+  });
+
+  it('warns when a client sets min-replicas-to-write, but not of other options without effect', async () => {
+    const server = await servers.start();
+    const client = await servers.open(server);
+    await client.call('CONFIG', 'SET', 'hz', 20, 'min-replicas-to-write', 0);
+    for (const count of [1, 2]) expect(await client.call('CONFIG', 'SET', 'min-slaves-to-write', count)).toBe('OK');
+    await client.call('DEBUG', 'LOG', 'done');
+    await waitFor(() => server.output.includes('DEBUG LOG'));
+    expect(server.output.match(/# .*/g)).toEqual([
+      expect.stringContaining('min-replicas-to-write has no effect'),
+      expect.stringContaining('DEBUG LOG'),
+    ]);
   });
 
   it('shows options and version', async () => {

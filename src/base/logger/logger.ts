@@ -33,6 +33,7 @@ export class Logger {
   readonly #pid: number;
   /** Added to every line. */
   #fields: LogFields = {};
+  readonly #warned = new Set<string>();
   /** May be changed at any time. */
   level: LogThreshold;
 
@@ -81,6 +82,13 @@ export class Logger {
   /** If an operator should do something, the message or the field `action` says what. */
   warning(message: string, fields?: LogFields): void {
     this.#log('warning', message, fields);
+  }
+
+  /** For a warning that clients can cause again and again. Anything that varies belongs into `fields`. */
+  warningOnce(message: string, fields?: LogFields): void {
+    if (this.#warned.has(message) || !this.isEnabled('warning')) return;
+    this.#warned.add(message);
+    this.warning(message, fields);
   }
 
   /** A warning about an error that the server did not expect, with all that is needed to find it in the source. */

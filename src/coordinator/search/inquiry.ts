@@ -33,6 +33,8 @@ export const TIMEOUT_MS = 10_000;
 export interface Inquiry {
   /** The request says TIMEOUT 0. */
   readonly isUnlimited?: boolean;
+  /** The results are ordered by how often the query's words occur, where Redis would use BM25. */
+  readonly countsWords?: boolean;
   readonly firstRound: Round;
   /** `share` is the fraction of all bins that one shard searches. */
   plan(round: Round, share: number): Plan;

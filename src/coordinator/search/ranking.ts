@@ -9,6 +9,19 @@ import type { Part, Plan, Query } from './plan.js';
 /** The documents with a prefix or a fuzzy word would take long to count, so all patterns have the rarity 1. */
 const PATTERN_SLOT = 1;
 
+function isText(query: Query, fields: readonly Field[]): boolean {
+  return 'fields' in query && fields[query.fields[0] as number]?.type === 'TEXT';
+}
+
+/** Whether a query has a clause that adds to the score. */
+export function scoresText(query: Query, fields: readonly Field[]): boolean {
+  if ('children' in query) {
+    for (const child of query.children) if (scoresText(child, fields)) return true;
+    return false;
+  }
+  return query.kind === 'optional' ? scoresText(query.child, fields) : isText(query, fields);
+}
+
 export class Ranking {
   /** The first slot of each scored clause. */
   readonly #slots = new Map<Query, number>();
@@ -23,16 +36,11 @@ export class Ranking {
   #add(query: Query): void {
     if ('children' in query) for (const child of query.children) this.#add(child);
     if (query.kind === 'optional') this.#add(query.child);
-    if (!('fields' in query) || this.#fields[query.fields[0] as number]?.type !== 'TEXT') return;
+    if (!isText(query, this.#fields)) return;
     const forms =
       query.kind === 'phrase' ? query.words.length : { stemmed: STEMMED_FORMS, exact: 1 }[query.kind as string];
     this.#slots.set(query, forms === undefined ? PATTERN_SLOT : this.#size);
     this.#size += forms ?? 0;
-  }
-
-  /** Then all scores are 0. */
-  get isEmpty(): boolean {
-    return this.#slots.size === 0;
   }
 
   /** For the round that counts. A form counts in all TEXT fields, and so does a word of a phrase. */

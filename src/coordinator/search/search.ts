@@ -6,7 +6,7 @@ import { FIRST, type Inquiry, REPEATED, type Round, type Steps, SURVEY, TIMEOUT_
 import { SearchOptions } from './options.js';
 import { type Found, NO_DOCUMENTS, type Order, type Part, type Plan, type Query } from './plan.js';
 import { joined, type ParsedQuery, parseQuery } from './query.js';
-import { Ranking } from './ranking.js';
+import { Ranking, scoresText } from './ranking.js';
 
 type Comparison = (a: Found, b: Found) => number;
 type Run = Pick<Part, 'total' | 'found'>;
@@ -117,6 +117,7 @@ export class Search implements Inquiry {
   readonly #scoresWords: boolean;
   /** Set if those are BM25's. */
   readonly #ranking: Ranking | undefined;
+  readonly countsWords: boolean;
 
   /** `args` begin with the query. Throws a Failure. */
   constructor(definition: Definition, [query = '', ...args]: readonly ByteString[]) {
@@ -130,9 +131,9 @@ export class Search implements Inquiry {
     else this.#order = sortBy === undefined ? { by: 'score' } : { by: 'field', descends };
     this.#content = hasContent ? this.#chooseColumns() : [];
     this.#scoresWords = scorer !== 'DOCSCORE' && count !== 0 && (hasScores || this.#order.by === 'score');
-    const isRanked = this.#scoresWords && scorer === 'BM25STD';
-    const ranking = isRanked ? new Ranking(this.#parsed.query, definition.fields) : undefined;
-    this.#ranking = ranking?.isEmpty ? undefined : ranking;
+    const isRanked = this.#scoresWords && scoresText(this.#parsed.query, definition.fields);
+    this.#ranking = isRanked && scorer === 'BM25STD' ? new Ranking(this.#parsed.query, definition.fields) : undefined;
+    this.countsWords = isRanked && scorer === undefined;
     this.firstRound = [this.#ranking === undefined ? FIRST : SURVEY];
   }
 

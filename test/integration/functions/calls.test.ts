@@ -35,6 +35,19 @@ describe.each([
     }
   });
 
+  it.each(['', LONG_LOOP])('warns once of a function that changes its library, with %j', async (work) => {
+    const lines: string[] = [];
+    const { client } = await start({ ...options, dir: newDirectory(), onLog: (line) => lines.push(line) });
+    const warnings = (): string[] => lines.filter((line) => line.includes('a variable of its library'));
+    const write = `${work} return redis.call('INCR', 'k')`;
+    await client.call('FUNCTION', 'LOAD', library('reads', `local own = {t[1]} own[1] = 2 ${write}`, 'local t = {1}'));
+    await client.call('FUNCTION', 'LOAD', library('counts', `n = n + 1 ${write}`, 'local n = 0'));
+    expect(await client.call('FCALL', 'reads', 0)).toBe(1);
+    expect(warnings()).toEqual([]);
+    for (const count of [2, 3]) expect(await client.call('FCALL', 'counts', 0)).toBe(count);
+    expect(warnings()).toEqual([expect.stringMatching(/function=counts .*keep the state in keys/)]);
+  });
+
   it('keeps the order of loads and calls in a pipeline', async () => {
     const client = (await start({ ...options, dir: newDirectory() })).server.client();
     const replies = [1, 2].flatMap((n) => [

@@ -1,4 +1,6 @@
 /** What `cluster-cross-slot` does beyond giving one server's replies, which test/fuzz/split checks. */
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { infoField } from '../../support/diskless.js';
@@ -52,6 +54,31 @@ it('with refuse, names the option once for each kind, and counts only plain clie
   expect([await counter('cross_slot_refusals'), await counter('partial_scripts')]).toEqual([2, 2]);
   await waitFor(() => asked.output.includes('only one group'));
   expect(asked.output.match(/cluster-cross-slot split/g)).toHaveLength(2);
+});
+
+it('warns a plain client once of each command that covers only one group, and no cluster client', async () => {
+  const warnings = async (marker: string): Promise<string[]> => {
+    await ask(asked, 'DEBUG', 'LOG', marker);
+    await waitFor(() => asked.output.includes(marker));
+    return asked.output.match(/[A-Z][A-Z ]+(?= covers only this node's group)/g) ?? [];
+  };
+  const runAll = async (...first: Word[]): Promise<void> => {
+    const client = await open();
+    await client.call(...first);
+    for (const mode of [['ON'], ['OFF'], ['ON', 'BCAST'], ['OFF']])
+      expect(await client.call('CLIENT', 'TRACKING', ...mode)).toBe('OK');
+    expect(await client.call('SAVE')).toBe('OK');
+    expect(await client.call('BGSAVE')).toMatch(/started/);
+    await waitFor(async () => Number(await infoField(asked, 'persistence', 'rdb_bgsave_in_progress')) === 0);
+    // The server closes the connection after the file.
+    const socket = connect(asked.ports.client, '127.0.0.1').resume();
+    socket.write(Buffer.concat([request(...first), request('SYNC')]));
+    await once(socket, 'close');
+  };
+  await runAll('READWRITE');
+  expect(await warnings('after the cluster client')).toEqual([]);
+  for (let i = 0; i < 2; i++) await runAll('PING');
+  expect(await warnings('after the plain client')).toEqual(['CLIENT TRACKING BCAST', 'SAVE', 'BGSAVE', 'SYNC']);
 });
 
 it('refuses what would not mean the same when split, and changes nothing', async () => {

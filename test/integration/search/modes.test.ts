@@ -1,4 +1,5 @@
 /** What searches do beyond finding documents, which test/fuzz/search checks in every mode. */
+import { createServer } from 'ringshard';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ask, Groups, tagIn } from '../../support/groups.js';
 import { useHttpServer } from '../../support/http-server.js';
@@ -29,6 +30,25 @@ describe('one server', () => {
     await ended;
     expect(await other?.callWith(COUNT)).toEqual([1]);
   });
+});
+
+it('warns once of text that is ranked by counting words', async () => {
+  const lines: string[] = [];
+  const server = await createServer({ loglevel: 'warning', onLog: (line) => lines.push(line) });
+  onTestFinished(() => server.close());
+  const client = server.client();
+  const search = (words: string): Promise<unknown> => client.call('FT.SEARCH', 'i', ...words.split(' '));
+  await client.call(...CREATE, 't', 'TEXT', 'g', 'TAG');
+  for (const words of ['*', '@g:{x}', '-dog', 'dog SORTBY n', 'dog LIMIT 0 0', 'dog WITHSCORES', 'dog SCORER DOCSCORE'])
+    await search(words);
+  await client.call('CONFIG', 'SET', 'search-default-scorer', 'BM25STD');
+  await search('dog');
+  expect(lines).toEqual([]);
+  await client.call('CONFIG', 'SET', 'search-default-scorer', '');
+  for (const words of ['dog|cat', 'dog']) {
+    await search(words);
+    expect(lines).toEqual([expect.stringContaining("set 'search-default-scorer BM25STD'")]);
+  }
 });
 
 it('covers all groups for any client, outside the log, or fails', async () => {

@@ -6,6 +6,7 @@ import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
 import { nameOf } from '../../../acceptor/clients/tracking/tracking.js';
 import type { TrackingMode } from '../../../acceptor/clients/tracking-state.js';
+import type { Environment } from '../../../acceptor/environment.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
@@ -16,6 +17,7 @@ import { Failure, OK, SetOf, type Value } from '../../../rings/messages/value.js
 import { choice, integerOf, SYNTAX_ERROR } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
 import type { ClusterParts } from '../../topology/parts.js';
+import { missesOtherGroups } from '../partition/everywhere/helpers.js';
 
 type Parts = RequestParts & ClientParts & TrackingParts & ClusterParts;
 
@@ -77,7 +79,7 @@ function* overlap(own: readonly string[], wanted: readonly string[]): Steps<stri
   return undefined;
 }
 
-function* tracking(context: CommandContext<Parts>): Steps<Answer> {
+function* tracking(context: CommandContext<Parts & Environment>): Steps<Answer> {
   const { server, client, words } = context;
   const wanted = yield* readMode(context);
   if (!choice(words[0], 'on', 'off')) {
@@ -89,6 +91,12 @@ function* tracking(context: CommandContext<Parts>): Steps<Answer> {
   // Tracking enabled after the client has closed would leak.
   if (client.connection.closed) return OK;
   const { prefixes, ...mode } = wanted;
+  if (mode.broadcast && missesOtherGroups(context)) {
+    server.log.warningOnce("CLIENT TRACKING BCAST covers only this node's group, so a client may keep old values", {
+      address: client.address,
+      action: "track without BCAST, or use a cluster client whose connections are named 'cluster-client'",
+    });
+  }
   server.tracking.enable(client, mode, prefixes);
   server.redirects.apply(client);
   updateReadTracking(server, client);
@@ -161,7 +169,7 @@ function trackinginfo({ client }: CommandContext<Parts>): Answer {
   ]);
 }
 
-export const CLIENT_TRACKING_HANDLERS: Handlers<Parts & SchedulingParts> = {
+export const CLIENT_TRACKING_HANDLERS: Handlers<Parts & Environment & SchedulingParts> = {
   'client|tracking': inSlices(tracking),
   'client|trackinginfo': trackinginfo,
   'client|caching': caching,

@@ -21,6 +21,9 @@ import { askShards, currentIndex, type ShardParts } from './shards.js';
 
 type Context = CommandContext<ShardParts & Environment & ClientParts>;
 
+const COUNTS_WORDS = 'A text search is ranked by counting words, so its order differs from that in Redis';
+const SCORER_ADVICE = { action: "set 'search-default-scorer BM25STD' on all nodes, or give the search a SCORER" };
+
 function* merge(
   inquiry: Inquiry,
   round: Round,
@@ -42,6 +45,7 @@ export async function readIndex(context: Context): Promise<Answer> {
   const refusal = server.access.prefixRefusal(connection, command, definition.prefixes, ACCESS_READ);
   if (refusal !== undefined) return refusal;
   const inquiry = inquiryOf(command, definition, words);
+  if (inquiry.countsWords) server.log.warningOnce(COUNTS_WORDS, SCORER_ADVICE);
   const writer = new LongWriter(context);
   await untilClientLeaves(context, inquiry, async (signal) => {
     for (let round: Round | undefined = inquiry.firstRound; round !== undefined; ) {

@@ -6,14 +6,27 @@ import type { PersistenceParts } from '../../../acceptor/persistence.js';
 import { Failure, OK, Status } from '../../../rings/messages/value.js';
 import { SYNTAX_ERROR } from '../../request/arguments.js';
 import type { ClusterParts } from '../../topology/parts.js';
+import { missesOtherGroups } from '../partition/everywhere/helpers.js';
 
 type Parts = Environment & ClusterParts & PersistenceParts;
 
 const IN_PROGRESS = new Failure('ERR Background save already in progress');
 
+/** A client that takes the cluster for one server would take the file for a backup. */
+export function warnOfPartialFile(context: CommandContext<Environment & ClusterParts>): void {
+  if (!missesOtherGroups(context)) return;
+  const { server, client, command } = context;
+  server.log.warningOnce(`${command.name.toUpperCase()} covers only this node's group, not all keys of the cluster`, {
+    address: client.address,
+    action: "use 'ringshard backup' or 'ringshard export'",
+  });
+}
+
 /** Replies once the file is in place. Unlike Redis, the server keeps serving other clients meanwhile. */
-async function save({ server }: CommandContext<Parts>): Promise<Answer> {
+async function save(context: CommandContext<Parts>): Promise<Answer> {
+  const { server } = context;
   if (server.saves.isSaving) return IN_PROGRESS;
+  warnOfPartialFile(context);
   try {
     await server.saves.save();
     return OK;
@@ -23,9 +36,11 @@ async function save({ server }: CommandContext<Parts>): Promise<Answer> {
 }
 
 /** SCHEDULE is accepted but has no effect, because no other background work prevents a save. */
-function bgsave({ server, words, isQueued }: CommandContext<Parts>): Answer {
+function bgsave(context: CommandContext<Parts>): Answer {
+  const { server, words, isQueued } = context;
   if (words.length > 1 || (words.length === 1 && words[0]?.toLowerCase() !== 'schedule')) return SYNTAX_ERROR;
   if (server.saves.isSaving) return IN_PROGRESS;
+  warnOfPartialFile(context);
   server.saves.save().catch(() => {});
   return new Status(`Background saving ${isQueued ? 'scheduled' : 'started'}`);
 }

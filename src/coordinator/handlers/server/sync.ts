@@ -13,10 +13,12 @@ import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import { isDiskless } from '../../../config/index.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import { SYNTAX_ERROR } from '../../request/arguments.js';
+import type { ClusterParts } from '../../topology/parts.js';
 import type { FunctionParts } from '../../transactions/functions/libraries.js';
 import { writePayload } from '../../transactions/functions/payload.js';
+import { warnOfPartialFile } from './save.js';
 
-type Parts = Environment & PersistenceParts & SchedulingParts & FunctionParts;
+type Parts = Environment & PersistenceParts & SchedulingParts & FunctionParts & ClusterParts;
 
 const NO_REPLICAS = new Failure(
   'ERR ringshard sends snapshots (redis-cli --rdb), but no stream of writes: it cannot have Redis replicas',
@@ -83,6 +85,8 @@ async function sync(context: CommandContext<Parts>): Promise<Answer> {
   // A replica whose PSYNC is refused tries SYNC.
   if ((isPartial || isReplica) && !wantsSnapshotOnly) return NO_REPLICAS;
   if (isDiskless(server.config.current) && !takesMarks && filter === undefined) return NEEDS_MARKS;
+  // `ringshard backup` sends PSYNC, and does so to each group.
+  if (!isPartial && filter === undefined) warnOfPartialFile(context);
   const preamble = isPartial ? `+FULLRESYNC ${randomBytes(20).toString('hex')} 0\r\n` : '';
   const began = server.elapsed();
   try {

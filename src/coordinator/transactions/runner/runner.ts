@@ -131,6 +131,7 @@ function resultOf(results: LuaResults | LuaError, calls: Calls): ScriptResult {
   // First, because the error's `__tostring` may still call commands.
   const raised = results instanceof LuaError ? raisedFailure(results, calls.run) : undefined;
   const { run, session, hasWritten, storedBytes } = calls;
+  if (watch.changed) calls.effects.noteStateful();
   const effects = calls.hasEffects ? calls.effects.list : undefined;
   if (raised !== undefined) {
     const { message, failure } = raised;

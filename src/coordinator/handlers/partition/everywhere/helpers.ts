@@ -10,6 +10,11 @@ export function speaksToAll({ server, client, connection }: CommandContext<Clust
   return connection.socket.inProcess === true || server.config.current.clusterRedirect !== 'always';
 }
 
+/** Whether such a client may miss keys in a command that covers only this node's group. */
+export function missesOtherGroups(context: CommandContext<ClusterParts & Environment>): boolean {
+  return speaksToAll(context) && context.server.routing.table.isDivided;
+}
+
 /** Keeps the time spent waiting for other nodes out of the slow log. */
 export async function waiting<T>(context: CommandContext, work: Promise<T>): Promise<T> {
   const since = performance.now();
