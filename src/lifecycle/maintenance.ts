@@ -11,6 +11,7 @@ import type { HttpService } from '../http/index.js';
 import { watchBacklog } from './backlog.js';
 import { Beat } from './beat.js';
 import type { ServerClock } from './clock.js';
+import { watchDisk } from './durability/disk-watch.js';
 import type { TooSmall } from './durability/too-small.js';
 import type { Listeners } from './listeners.js';
 import { watchFullShards, watchRefusals } from './memory-watch.js';
@@ -43,6 +44,7 @@ export class Maintenance {
   readonly #memoryChecks: readonly (() => void)[];
   readonly #adviseIoThreads: () => void;
   readonly #checkTolerance: () => void;
+  readonly #checkDisk: () => void;
   #isReviewingClients = false;
   readonly #conditionOf = memoLast(conditionOf);
   /** The server's clock minus the machine's, as of the last jump. */
@@ -53,6 +55,7 @@ export class Maintenance {
     this.#rest = new Rest(parts.host === undefined ? undefined : parts.host.#rest);
     this.#memoryChecks = [watchBacklog, watchRefusals, watchFullShards].map((watch) => watch(parts.server));
     this.#checkTolerance = parts.host === undefined ? watchTolerance(parts.server) : () => {};
+    this.#checkDisk = watchDisk(parts.server);
     this.#adviseIoThreads = parts.host === undefined && canTransferSockets() ? watchLoad(parts.server) : () => {};
     this.#timer = new Beat(REVIEW_MS, (dueAt) => this.review(dueAt));
   }
@@ -74,6 +77,7 @@ export class Maintenance {
     server.dispatcher.order.review();
     this.#wakeShards();
     server.replication()?.availability.review(performance.now());
+    this.#checkDisk();
     server.groups.standing.review();
     const isDue = this.#isClusterDue() || dueAt === Number.POSITIVE_INFINITY;
     if (isDue) this.#reviewCluster();

@@ -58,6 +58,7 @@ export async function startNode(given: ConfigOptions, { hasNoPort, onLog, onEnd 
     format: config.logFormat,
     ...(onLog === undefined ? { file: resolveOutputPath(config, config.logfile) } : { write: onLog }),
   });
+  const reminder = isLogged ? undefined : remindOfJoin(config);
   try {
     // Do not load a dump file that merely happens to be in the host program's working directory.
     const isFresh = given.dir === undefined && given.dbfilename === undefined && given.save === undefined;
@@ -84,7 +85,18 @@ export async function startNode(given: ConfigOptions, { hasNoPort, onLog, onEnd 
   } catch (error) {
     log.close();
     throw error;
+  } finally {
+    clearTimeout(reminder);
   }
+}
+
+/** Without a server log, nothing would show why a program hangs, as one does that awaits each node before the next. */
+function remindOfJoin({ join, clusterWriteTimeout }: Config): NodeJS.Timeout | undefined {
+  if (join === '') return undefined;
+  const text =
+    `createServer still waits for the cluster at ${join}. Start its nodes together, as with Promise.all, ` +
+    "because a new cluster needs a majority of them. The option 'onLog' shows the reason";
+  return setTimeout(() => process.emitWarning(text, 'RingshardWarning'), 2 * clusterWriteTimeout).unref();
 }
 
 function noteListeners(server: WeakRef<Server>): void {
