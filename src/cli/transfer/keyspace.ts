@@ -29,6 +29,14 @@ export async function isPartitioned(link: Link): Promise<boolean> {
   return /^cluster_groups:/m.test(info);
 }
 
+export const ONE_NODE_ADVICE =
+  "the source is a node of a Redis Cluster, so only that node's keys are copied: repeat this for each master";
+
+/** `server` is that section of INFO. Valkey has another name for the mode, and any node of ringshard gives all keys. */
+export function isRedisClusterNode(server: ReadonlyMap<string, string>): boolean {
+  return (server.get('redis_mode') ?? server.get('server_mode')) === 'cluster' && !server.has('ringshard_version');
+}
+
 /** The databases that have keys. The link is left in database 0, or where it was. */
 export async function databasesOf(link: Link): Promise<Database[]> {
   if (await isPartitioned(link)) return countEach(link);

@@ -23,7 +23,7 @@ import { finish, follow } from './follow/follow.js';
 import { StatusLine } from './follow/status.js';
 import { assertSeparate, importKeys } from './import.js';
 import { FOREIGN_WARNING, writeIndexes } from './indexes.js';
-import { assertDatabases, databasesOf } from './keyspace.js';
+import { assertDatabases, databasesOf, isRedisClusterNode, ONE_NODE_ADVICE } from './keyspace.js';
 import { writeLibraries } from './libraries.js';
 import { Link } from './link.js';
 import { Omissions } from './omissions.js';
@@ -153,7 +153,14 @@ function importOnce(
     });
   };
   if (origin === undefined) return copy(new FileSource(from, newCodec()), from);
-  return Link.use(origin, dialer, (link) => copy(new ServerSource(link, origin.database), link.name, link));
+  return Link.use(origin, dialer, async (link) => {
+    await warnOfOneNode(link, output);
+    return copy(new ServerSource(link, origin.database), link.name, link);
+  });
+}
+
+async function warnOfOneNode(source: Link, output: Output): Promise<void> {
+  if (isRedisClusterNode(await source.info('server'))) output.error(`warning: ${ONE_NODE_ADVICE}\n`);
 }
 
 /** Applications' URLs often end in /0. That is the whole server, as long as no other database has keys. */
@@ -195,6 +202,7 @@ function exportCommand({ environment, progress, output, report }: Parts): Comman
         const origin = addressOf(url, options);
         assertPath(path, 'file');
         return Link.use(origin, dialerOf(options, origin.isSecure), async (link) => {
+          await warnOfOneNode(link, output);
           const source = new ServerSource(link, origin.database);
           const survey = await source.survey(false);
           const { unsupported, hasForeignIndexes } = survey;

@@ -5,12 +5,13 @@ import { Requests } from '../../fuzz/generate/index.js';
 import { Model } from '../../fuzz/model/index.js';
 import { Speaker } from '../../fuzz/speaker.js';
 import { allKeys } from '../../support/all-keys.js';
+import { freePort } from '../../support/free-port.js';
 import { library } from '../../support/functions.js';
 import { startImport } from '../../support/import-process.js';
 import { isInstalled, REDIS, REDIS_PEERS, type RedisPeer } from '../../support/installed.js';
 import { Random } from '../../support/random.js';
 import { RawClient, request } from '../../support/raw-client.js';
-import { useSavingServers } from '../../support/saving-servers.js';
+import { fileIn, runTool, useSavingServers } from '../../support/saving-servers.js';
 import { useServers } from '../../support/servers.js';
 import { waitFor } from '../../support/wait.js';
 
@@ -182,4 +183,21 @@ describe.skipIf(!isInstalled(REDIS.program))('the comparison', () => {
     expect(await run.stop()).toMatch(/^0 .*NOT compared: .*NOPERM/);
     expect(run.text()).not.toMatch(/safe to switch|nothing is missing/);
   });
+});
+
+it.for(REDIS_PEERS)('says that a node of a cluster has only a part of the keys: $title', async (kind, { skip }) => {
+  if (!isInstalled(kind.program)) skip();
+  const cluster = ['--cluster-enabled', 'yes', '--cluster-port', `${await freePort()}`];
+  const source = await startPeer(kind, newDirectory(), ...cluster, '--repl-diskless-sync-delay', '0');
+  await runAll(source.client, 'CLUSTER ADDSLOTSRANGE 0 16383');
+  await waitFor(async () => String(await source.client.call('CLUSTER', 'INFO')).includes('cluster_state:ok'));
+  await runAll(source.client, 'SET a 1', 'SET b 2');
+  const target = await start();
+  const warned = /^0 warning: the source is a node of a Redis Cluster.*\n\w+ported 2 keys/;
+  expect(await runTool('import', source.url, target.url)).toMatch(warned);
+  expect(await runTool('export', source.url, fileIn(newDirectory()))).toMatch(warned);
+  const run = startImport(later, '--follow', '--replace', source.url, target.url);
+  await waitFor(() => /^(safe|in sync, but|ringshard import:)/m.test(run.text()));
+  expect(run.text()).toContain('warning: the source is a node of a Redis Cluster');
+  expect(await run.stop()).toMatch(/^0 imported 2 keys.*other masters are NOT copied$/);
 });

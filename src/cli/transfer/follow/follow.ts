@@ -72,7 +72,11 @@ async function verdict(follower: Follower, { compares }: FollowOptions): Promise
   if (late === undefined) return 'the source has been lost since, and any further writes are NOT copied';
   if (late !== 0)
     return `the source has had ${late.toLocaleString('en')} more since (expirations included), which are NOT copied`;
-  if (!compares || follower.compared === true) return 'nothing is missing: switch over now';
+  if (!compares || follower.compared === true) {
+    return follower.isOneOfMany
+      ? "the keys of the Redis Cluster's other masters are NOT copied"
+      : 'nothing is missing: switch over now';
+  }
   return `all writes are copied, but the two sides are NOT compared: ${follower.compared ?? 'the source was being written'}`;
 }
 

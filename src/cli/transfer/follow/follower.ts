@@ -6,6 +6,7 @@ import { countLibraries, describeCounts, MODULE_FIELD } from '../../../lifecycle
 import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';
 import { FOREIGN_ADVICE } from '../indexes.js';
+import { isRedisClusterNode } from '../keyspace.js';
 import { Link } from '../link.js';
 import { LinkLost, type Position, PrimaryLink } from '../primary-link.js';
 import { CannotCompare, Comparison, reading, SourceChanged } from './comparison.js';
@@ -59,6 +60,8 @@ export class Follower {
   #retryMs: number | undefined;
   #copies = 0;
   #keepsEmptyRoots = false;
+  /** The source has only a part of a cluster's keys. */
+  isOneOfMany = false;
   /** Keys of the last snapshot, and writes applied after it. */
   keys = 0;
   writes = 0;
@@ -123,7 +126,11 @@ export class Follower {
     if ((await this.#info.position()).id === (await this.#destination.replicationId())) {
       throw new Error('the source and the destination are the same server, or replicas of each other');
     }
-    this.#keepsEmptyRoots = keepsEmptyRoots(await this.#info.server());
+    const server = await this.#info.server();
+    this.#keepsEmptyRoots = keepsEmptyRoots(server);
+    this.isOneOfMany = isRedisClusterNode(server);
+    if (this.isOneOfMany)
+      show('warning', "the source is a node of a Redis Cluster, so only that node's keys are copied");
     if (this.#position === undefined) show('connected', 'waiting for a snapshot');
     const start = await link.requestStream(this.#position);
     this.#retryMs ??= RETRY_MS.first;
