@@ -16,6 +16,7 @@ Every option can be set in three ways, listed from highest to lowest precedence:
 | configuration file, in redis.conf syntax | \`maxmemory 2gb\` |
 
 - A variable with the suffix \`_FILE\` names a file that contains the value, such as \`RINGSHARD_PASSWORD_FILE\`.
+  Final line ends are removed. Other white space around a secret is a part of it, and the server warns of that.
 - The column "value" gives the unit of a number. A \`<size>\` is in bytes, or has a suffix: \`1k\` is 1000 bytes and
   \`1kb\` is 1024, and likewise for m and g.
 - CONFIG SET can change the options marked "live" while the server runs.
