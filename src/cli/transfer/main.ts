@@ -160,7 +160,9 @@ function importOnce(
 }
 
 async function warnOfOneNode(source: Link, output: Output): Promise<void> {
-  if (isRedisClusterNode(await source.info('server'))) output.error(`warning: ${ONE_NODE_ADVICE}\n`);
+  // A user who may not read this section can still copy the keys.
+  const server = await source.info('server').catch(() => new Map<string, string>());
+  if (isRedisClusterNode(server)) output.error(`warning: ${ONE_NODE_ADVICE}\n`);
 }
 
 /** Applications' URLs often end in /0. That is the whole server, as long as no other database has keys. */
