@@ -1,10 +1,13 @@
 /** A node that cannot serve says so, and makes no request wait. */
 import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../../support/cluster/cluster.js';
 import { LEADERLESS, servesLeaderless } from '../../support/cluster/leaderless.js';
-import type { ClusterNode } from '../../support/cluster/node.js';
+import { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
 import { QUICK_FAILOVER } from '../../support/cluster/tick.js';
 import { Groups, tagIn } from '../../support/groups.js';
@@ -217,4 +220,26 @@ it('a node whose own group is down still forwards to the others', LONG, async ()
   } finally {
     await groups.end();
   }
+});
+
+it('the only voter, which is never down, warns of a disk that hangs', LONG, async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'ringshard-alone-'));
+  const node = await ClusterNode.make('a', folder);
+  onTestFinished(async () => {
+    await node.kill();
+    rmSync(folder, { recursive: true });
+  });
+  const disk = new SickDisk(node);
+  node.configure(`a=127.0.0.1:${node.ports.peer}`, { appendfsync: 'always', ...QUICK_FAILOVER });
+  node.start();
+  await waitFor(async () => (await ask(node, 'SET', 'k', 1).catch(String)) === 'OK');
+  disk.set({ syncMs: HANGS });
+  const client = await node.open();
+  onTestFinished(() => client.close());
+  await waitFor(() => {
+    client.send(request('SET', 'k', 2));
+    return node.output.includes('# The disk does not answer');
+  });
+  disk.heal();
+  await waitFor(() => node.output.includes('The disk answers again'));
 });
