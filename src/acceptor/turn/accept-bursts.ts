@@ -7,7 +7,7 @@ import type { ArrivalOrder } from './arrival-order.js';
 
 /** A shorter iteration, in milliseconds, is mostly the accepting itself. */
 const BUSY_MS = 1;
-const WAIT_MAX_MS = 20;
+const WAIT_MAX_MS = 100;
 
 export class AcceptBursts {
   readonly #order: Pick<ArrivalOrder, 'enter' | 'leave'>;
@@ -34,19 +34,25 @@ export class AcceptBursts {
   readonly #endIteration = (): void => {
     const now = this.#now();
     const hasAccepted = this.#hasAccepted;
-    const length = now - (this.#endedAt ?? now);
     if (this.#waitsUntil === undefined) {
-      if (hasAccepted && length >= BUSY_MS) {
-        this.#waitsUntil = now + Math.min(length, WAIT_MAX_MS);
-        this.#order.enter(this);
-      }
+      if (hasAccepted) this.#waitIfBusy();
     } else if (!hasAccepted || now >= this.#waitsUntil) {
       this.#waitsUntil = undefined;
       this.#order.leave(this);
+      // The input that has waited is framed in a microtask, which is the others' round.
+      if (hasAccepted) queueMicrotask(this.#waitIfBusy);
     }
     this.#hasAccepted = false;
     this.#isScheduled = hasAccepted;
     this.#endedAt = hasAccepted ? now : undefined;
     if (hasAccepted) setImmediate(this.#endIteration);
+  };
+
+  readonly #waitIfBusy = (): void => {
+    const now = this.#now();
+    const busyMs = now - (this.#endedAt ?? now);
+    if (busyMs < BUSY_MS) return;
+    this.#waitsUntil = now + Math.min(busyMs, WAIT_MAX_MS);
+    this.#order.enter(this);
   };
 }

@@ -16,7 +16,7 @@ const LENGTH = /^(?:0|[1-9]\d{0,5})$/;
 /** Headers that `node:http` or its parser acts on, besides Connection, Content-Length, Host and Upgrade. */
 const SPECIAL: ReadonlySet<string> = new Set(['transfer-encoding', 'expect', 'proxy-connection', 'set-cookie']);
 /** The Connection header of an offer of HTTP/2. Java's client makes one in every request, and it is ignored. */
-const OFFER = 'upgrade, http2-settings';
+const OFFER = /^upgrade(?:, ?http2-settings)?$/;
 
 /** All that follows the target. Requests may share it, so nobody may change the headers. */
 interface Fields {
@@ -68,7 +68,7 @@ function fieldsOf(text: string): Fields | undefined {
   if (headers.host === undefined || !LENGTH.test(length) || Number(length) > BODY_MAX) return undefined;
   const usual = version === 'HTTP/1.1' ? 'keep-alive' : 'close';
   const connection = headers.connection?.toLowerCase() ?? usual;
-  const isOffer = headers.upgrade === 'h2c' && connection === OFFER && version === 'HTTP/1.1';
+  const isOffer = headers.upgrade === 'h2c' && OFFER.test(connection) && version === 'HTTP/1.1';
   if (!isOffer && (headers.upgrade !== undefined || (connection !== usual && connection !== 'close'))) return undefined;
   const keepsAlive = connection !== 'close';
   return { text, httpVersion: version.slice(-3), headers, rawHeaders, bodyLength: Number(length), keepsAlive };

@@ -26,8 +26,26 @@ it('takes 400 connections in a few rounds of a busy server, which keeps half of 
   expect(rounds).toBeLessThan(10);
 });
 
-it('holds input back for no more than 20 ms at a time', async () => {
-  expect(await roundsFor(1000, 500)).toBeGreaterThanOrEqual(5);
+it('holds input back for no more than 100 ms at a time', async () => {
+  expect(await roundsFor(3000, 500)).toBeGreaterThanOrEqual(4);
+});
+
+it('goes on holding input back as soon as the input that has waited has run', async () => {
+  const order = new ArrivalOrder();
+  let [now, rounds] = [0, 0];
+  const bursts = new AcceptBursts(order, () => now);
+  const serve = (): boolean => {
+    if (order.isAllPlaced) [now, rounds] = [now + 10, rounds + 1];
+    return order.isAllPlaced;
+  };
+  for (let i = 0; i < 400; i++) {
+    bursts.note();
+    now += 0.1;
+    if (!order.hasWaiting && !serve()) order.wait(serve);
+    await nextIteration();
+  }
+  // Two rounds show that the server is busy, and one follows each 10 ms of accepting.
+  expect(rounds).toBe(5);
 });
 
 it('holds nothing back while iterations are short', async () => {
