@@ -35,6 +35,7 @@ const OF_ONE_NODE = {
     command: 'protocols --only memcached,http/keys',
     size: '--reuse --rounds 3 --seconds 1 --warmup 0.5 --keys 1000',
   },
+  clients: { command: 'clients' },
   tags: { command: 'cache --tags', size: '--rounds 1' },
   types: { command: 'types --only bloom,json --no-redis', size: '--rounds 3 --requests 100000' },
   'json-long': { command: 'types --only json-long --no-redis', size: '--rounds 3' },

@@ -6,6 +6,7 @@ import { FLOOR, OURS } from '../support/contestants.js';
 import { countText, formatNumber, formatRatio } from '../support/format.js';
 import { KEYS } from '../support/workloads.js';
 import { CHART_TITLE } from './chart.js';
+import { clientsSection } from './clients-section.js';
 import {
   cpuOf,
   figureOf,
@@ -436,6 +437,7 @@ export const SECTIONS: readonly ((stored: Stored) => string)[] = [
   floorSection,
   threadsSection,
   protocolsSection,
+  clientsSection,
   tagsSection,
   typesSection,
   searchSection,

@@ -92,6 +92,11 @@ export function residentBytes(pid: number): number | undefined {
   }
 }
 
+/** The most resident memory that a process has had; Linux only. */
+export function peakBytes(pid: number): number | undefined {
+  return bytesInStatus(pid, 'VmHWM');
+}
+
 /** The resident memory without pages of files, which processes share and the kernel can drop; Linux only. */
 export function anonymousBytes(pid: number): number | undefined {
   return bytesInStatus(pid, 'RssAnon');

@@ -15,7 +15,7 @@ interface Waiting {
   timer: NodeJS.Timeout;
 }
 
-function encode(args: Words): string | Buffer {
+export function encode(args: Words): string | Buffer {
   const parts = args.flatMap((arg) =>
     typeof arg === 'object' ? [`$${arg.length}\r\n`, arg, '\r\n'] : `$${Buffer.byteLength(String(arg))}\r\n${arg}\r\n`,
   );
