@@ -3,7 +3,7 @@
 import { replaceFile } from '../base/files/replace-file.js';
 import { isGlob, matchesGlob } from '../base/glob.js';
 import { ConfigError, systemErrorText } from './error.js';
-import { requestBufferBytes } from './machine/buffers.js';
+import { inputTotalBytes, requestBufferBytes } from './machine/buffers.js';
 import type { Machine } from './machine/machine.js';
 import { thisMachine } from './machine/machine.js';
 import { memoryBudget, memoryWhenFull } from './machine/shard-memory.js';
@@ -111,6 +111,12 @@ export class LiveConfig {
   /** Memory for the partly received requests of all clients together. */
   get requestBudget(): number {
     return requestBufferBytes(this.#machine);
+  }
+
+  /** Memory for the input of all clients that send without reading. */
+  get inputTotalLimit(): number {
+    const { current } = this;
+    return current.clientQueryBufferTotal || inputTotalBytes(this.machineBytes - memoryWhenFull(current));
   }
 
   /** The share changes all the time, so the listeners of `maxmemory` hear of it only in steps. */

@@ -12,3 +12,8 @@ export function logBufferBytes(maxmemory: number): number {
 export function requestBufferBytes({ memoryBytes }: Machine): number {
   return Math.max(Math.floor(memoryBytes / 32), 4 * MIB);
 }
+
+/** What `client-query-buffer-total 0` means, if a full server leaves `spareBytes` of the machine's memory. */
+export function inputTotalBytes(spareBytes: number): number {
+  return Math.min(Math.max(Math.floor(spareBytes / 2), 8 * MIB), 2048 * MIB);
+}

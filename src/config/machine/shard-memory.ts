@@ -78,15 +78,6 @@ export function automaticIoThreads(machine: Machine, sizes: Sizes): number {
   return 1 + Math.max(0, Math.min(ioThreadsForCores(machine), fitting));
 }
 
-const INPUT_TOTAL_MIN = 8 * MIB;
-const INPUT_TOTAL_MAX = 2048 * MIB;
-
-/** Default `client-query-buffer-total`. */
-export function automaticInputTotal({ memoryBytes }: Machine, sizes: Sizes): number {
-  const half = Math.floor((memoryBytes - memoryWhenFull(sizes)) / 2 / MIB) * MIB;
-  return Math.min(Math.max(half, INPUT_TOTAL_MIN), INPUT_TOTAL_MAX);
-}
-
 /** Approximate memory use of the process when all shards are full. */
 export function memoryWhenFull(sizes: Sizes, ioThreads = 1): number {
   const { maxmemory, shards } = sizes;

@@ -1,6 +1,5 @@
 /** Options that limit request sizes and per-client buffers. */
 
-import { automaticInputTotal } from '../machine/shard-memory.js';
 import { clamped, INT_MAX, integer, LONG_MAX, memory } from '../types/number.js';
 import { type OutputLimits, outputLimits } from '../types/output-limits.js';
 import { effective } from './option.js';
@@ -34,11 +33,10 @@ export const LIMITS = {
     live: true,
   }),
   'client-query-buffer-total': effective(memory(0), {
-    default: automaticInputTotal,
+    default: 0,
     defaultText: '0, which means half of the memory that a full server leaves, from 8mb to 2gb',
     summary: 'maximum unprocessed input of all clients that send without reading their replies',
     live: true,
-    auto: 0,
   }),
   'tracking-table-max-keys': effective(integer(0, LONG_MAX), {
     default: 1_000_000,

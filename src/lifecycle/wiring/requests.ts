@@ -71,7 +71,7 @@ export function makeRequestParts({ config, now, log }: Environment, options: Req
     onBroken,
     onInputLimit,
     inputLimit: () => config.current.clientQueryBufferLimit,
-    inputTotalLimit: () => config.current.clientQueryBufferTotal,
+    inputTotalLimit: () => config.inputTotalLimit,
     requestBudget: config.requestBudget,
     abandon: (connection) => abandonReads(internal, ports.length, connection),
   });
