@@ -6,8 +6,8 @@
  * the backlog is empty. So a caller never reads a value that it has failed to remove.
  */
 
-import type { Entry } from '../../base/leases.js';
 import { INVALIDATED_MAX } from '../../engine/layout/tags.js';
+import type { Write, WriteOutcome } from '../embed/cache-backend.js';
 import { isForbidden, isMistake, isReply, messageOf, replyOf } from '../embed/cache-errors.js';
 import { errorChannel, outageChannel } from '../embed/cache-events.js';
 import type { Send } from '../embed/cache-reads.js';
@@ -16,6 +16,7 @@ import { Backlog, type Removal } from './backlog.js';
 import { type ClientSource, type Connection, connect, keyOf } from './client.js';
 import { Deadlines, idle } from './deadlines.js';
 import { findNewMasters } from './nodes.js';
+import { needsFallback, Overwriter } from './overwrite.js';
 import { ownInvalidations } from './own-invalidations.js';
 
 export interface GuardOptions {
@@ -60,7 +61,7 @@ function sparseLogger(): (error: unknown) => void {
 /** A command that takes the way of `words`: to the same group, and through the log if they do. */
 function probeFor(words: Words): Words {
   const key = keyOf(words) ?? 'ringshard:probe';
-  const isWrite = words[0] === 'CACHE.LEASE' || words[0] === 'CACHE.SET';
+  const isWrite = words[0] === 'CACHE.LEASE' || words[0] === 'CACHE.SET' || words[0] === 'EVAL';
   return isWrite ? ['CACHE.RELEASE', key, UNUSED_TOKEN] : ['EXISTS', key];
 }
 
@@ -73,6 +74,7 @@ export class Guard {
   readonly #onError: (error: unknown) => void;
   readonly #deadlines: Deadlines;
   readonly #backlog = new Backlog();
+  readonly #overwriter = new Overwriter();
   /** The optional commands that were refused, each with its error while it is not sent. */
   readonly #forbidden = new Map<string, unknown>();
   /** The keys whose write has timed out, and may still land after a newer one. Each has the end of those writes. */
@@ -82,6 +84,7 @@ export class Guard {
   #connecting: Promise<Connection> | undefined;
   #connection: Connection | undefined;
   #hasAnswered = false;
+  #hasWarnedOfPlainWrites = false;
   /** Set while the breaker is open. */
   #outage: { readonly error: unknown; readonly probe: Words } | undefined;
   #isRecovering = false;
@@ -140,8 +143,8 @@ export class Guard {
       void this.#recover();
       return Promise.reject(this.#outage.error);
     }
-    if (this.#unsettled.size !== 0 && this.#unsettled.has(String(words[1])))
-      return Promise.reject(new Error(`a write of ${words[1]} is still unanswered`));
+    if (this.#unsettled.size !== 0 && this.#unsettled.has(String(keyOf(words))))
+      return Promise.reject(new Error(`a write of ${keyOf(words)} is still unanswered`));
     return this.#timed(words, this.timeoutMs, onFailure, undefined, via);
   }
 
@@ -180,16 +183,27 @@ export class Guard {
     if (this.isAvailable) await sent;
   }
 
-  /**
-   * A CACHE.SET for any state of its key. If it fails, the key is removed: it has an old value, or may get this one late.
-   * `wider` is a tag of the key, for a full backlog. With `leaseTags`, the write takes a lease first.
-   */
-  replace(words: Words, wider: string, leaseTags: Words | undefined): Promise<void> {
-    return ownInvalidations.during([words[1] as string], this.#replace(words, wider, leaseTags));
+  /** Each step is sent like `send`, so the caller must remove the old value after an error. See overwrite.ts. */
+  overwrite(write: Write, fallback: () => Promise<WriteOutcome>): Promise<WriteOutcome> {
+    const onFailure = (error: unknown, words: Words): void => {
+      if (!needsFallback(error)) this.#onFailure(error, words);
+    };
+    const send: Send = (words) => this.send(words, undefined, onFailure);
+    return ownInvalidations.during([write.key], this.#overwriter.write(write, send, fallback));
   }
 
-  async #replace(words: Words, wider: string, leaseTags: Words | undefined): Promise<void> {
-    const removal: Removal = ['UNLINK', words[1] as string];
+  /**
+   * Like `overwrite`, but if it fails, the key is removed: it has an old value, or may get this one late. `wider` is a tag
+   * of the key, for a full backlog. A plain write is one CACHE.SET, which is not void if it runs late.
+   */
+  replace(write: Omit<Write, 'leaseMs'>, wider: string, isPlain: boolean): Promise<WriteOutcome> {
+    const leaseMs = Math.ceil(2 * Math.max(this.timeoutMs, this.#patienceMs));
+    return ownInvalidations.during([write.key], this.#replace({ ...write, leaseMs }, wider, isPlain));
+  }
+
+  async #replace(write: Write, wider: string, isPlain: boolean): Promise<WriteOutcome> {
+    const words = ['CACHE.SET', write.key, write.text, ...write.expiry, 'TAGS', ...write.tags];
+    const removal: Removal = ['UNLINK', write.key];
     const removeLater = (error: unknown): void => {
       if (!this.#backlog.add(removal, wider)) this.report(failureOf(error, false));
       this.#open(error, removal);
@@ -199,11 +213,16 @@ export class Guard {
       throw this.#outage.error;
     }
     let hasFailed = false;
-    const isPlain = leaseTags === undefined || this.#forbidden.has('CACHE.LEASE');
-    const sent = isPlain ? this.#transmit(words) : this.#setUnderLease(words, leaseTags, () => hasFailed);
+    const send: Send = (step) => (hasFailed ? Promise.reject(silenceOf(this.timeoutMs)) : this.#transmit(step));
+    const setPlainly = async (reason?: unknown): Promise<WriteOutcome> => {
+      await send(words);
+      if (reason !== undefined) await this.#warnOfPlainWrites(reason, write.key);
+      return 'stored';
+    };
+    const sent = isPlain ? setPlainly() : this.#overwriter.write(write, send, setPlainly);
     try {
       const limitMs = this.#hasAnswered ? this.timeoutMs * (isPlain ? 1 : 2) : this.#patienceMs;
-      await this.#timed(words, limitMs, this.#onFailure, removeLater, () => sent);
+      return (await this.#timed(words, limitMs, this.#onFailure, removeLater, () => sent)) as WriteOutcome;
     } catch (error) {
       hasFailed = true;
       this.#avoidUntil(sent, String(removal[1]));
@@ -215,24 +234,14 @@ export class Guard {
     }
   }
 
-  /** Any later change of the key ends the lease, and so voids a late write. One that is overtaken at once counts as done. */
-  async #setUnderLease(words: Words, tags: Words, hasFailed: () => boolean): Promise<unknown> {
-    const key = words[1] as string;
-    const { mayReorder, send } = this.#connection ?? (await this.connection());
-    const removed = send(['UNLINK', key]);
-    const lease = ['CACHE.LEASE', key, `${Math.ceil(2 * Math.max(this.timeoutMs, this.#patienceMs))}`, ...tags];
-    const leased = mayReorder ? removed.then(() => send(lease)) : send(lease);
-    const reply = await Promise.all([removed, leased]).catch((error: unknown) => {
-      if (!isForbidden(error) || hasFailed()) throw error;
-    });
-    if (reply === undefined) {
-      // Earlier releases did without the command, so a user's permissions may lack it.
-      await send(words);
-      return this.#forbidden.set('CACHE.LEASE', undefined);
-    }
-    const [, , token] = reply[1] as Entry<string>;
-    if (token === null) return null;
-    return send(hasFailed() ? ['CACHE.RELEASE', key, token] : words.toSpliced(3, 0, 'LEASE', token));
+  /** A user who may take no lease has chosen such writes. The lease is invalid, so it only tests the permission. */
+  async #warnOfPlainWrites(cause: unknown, key: string): Promise<void> {
+    if (this.#hasWarnedOfPlainWrites) return;
+    this.#hasWarnedOfPlainWrites = true;
+    if (await this.#transmit(['CACHE.LEASE', key, '0']).then(() => false, isForbidden)) return;
+    const risk =
+      'the value was stored, but such a write can replace a newer value if it runs late; set lease: false to accept that';
+    this.report(new Error(`${messageOf(cause)} (${risk})`, { cause }));
   }
 
   /** After a fail-over, the outage can end while the write still waits on the old master's connection. */
@@ -259,6 +268,7 @@ export class Guard {
 
   async #remove(command: Removal[0], names: Words, wider: string | undefined): Promise<unknown> {
     const words = [command, ...names];
+    this.#overwriter.noteChange(names);
     try {
       if (this.#hasGivenUp) throw this.#outage?.error;
       return await this.#insist(words);

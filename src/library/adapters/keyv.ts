@@ -3,6 +3,7 @@ import { EventEmitter } from 'node:events';
 import { setTimeout as after } from 'node:timers/promises';
 import { isForbidden } from '../embed/cache-errors.js';
 import { EntryReader, givenTags, tagList } from '../embed/cache-reads.js';
+import { PendingWrites } from '../embed/cache-writes.js';
 import { type ClientSource, senderOf, withoutPrefix } from './client.js';
 import { Guard, type GuardOptions } from './guard.js';
 import { clientOfNode, nodesOf } from './nodes.js';
@@ -23,7 +24,7 @@ interface Written {
 /** About 140,000 years. A longer time means for ever. */
 const TTL_MAX_MS = 2 ** 52;
 const BATCH = 500;
-/** A key has no value between the two steps of a `set`. A read pauses for these times before it calls that a miss. */
+/** A new key is leased during its `set`, as is any key that release 0.4.0 sets. A read pauses for these times before it calls that a miss. */
 const LEASED_PAUSES_MS = [0, 1, 4, 15, 30, 50, 100, 100, 200];
 
 /** If the server is unavailable, a read is a miss, a write returns false, and a removal rejects. */
@@ -33,6 +34,7 @@ export class KeyvStore extends EventEmitter {
   /** Keyv 5 has an iterator only for the dialects that it knows. */
   readonly opts: KeyvStoreOptions & { readonly dialect: 'redis' };
   readonly #guard: Guard;
+  readonly #writes = new PendingWrites();
   readonly #reader = new EntryReader((words) => this.#guard.sendOptional(words));
 
   constructor(client: ClientSource, options: KeyvStoreOptions = {}) {
@@ -46,6 +48,7 @@ export class KeyvStore extends EventEmitter {
   }
 
   async get<Value = string>(key: string): Promise<Value | undefined> {
+    if (this.#writes.has(this.#prefix + key)) await this.#writes.endOf(this.#prefix + key);
     const value = await this.#read(key).catch((error) => this.#tolerate(error));
     return value as Value | undefined;
   }
@@ -54,11 +57,10 @@ export class KeyvStore extends EventEmitter {
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
     if (typeof value !== 'string') throw new TypeError("KeyvStore needs Keyv's serialization");
     const expiry = ttl && ttl < TTL_MAX_MS ? ['PX', String(Math.max(1, Math.ceil(ttl)))] : [];
-    const tags = this.#tagsOf(key);
-    const words = ['CACHE.SET', this.#prefix + key, value, ...expiry, 'TAGS', ...tags];
+    const write = { key: this.#prefix + key, text: value, expiry, tags: this.#tagsOf(key) };
     try {
-      await this.#guard.replace(words, this.#prefix, this.opts.lease === false ? undefined : tags);
-      return true;
+      const written = this.#guard.replace(write, this.#prefix, this.opts.lease === false);
+      return (await this.#writes.add(write.key, written)) !== 'removed';
     } catch (error) {
       this.#tolerate(error);
       return false;

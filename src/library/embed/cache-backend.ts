@@ -3,6 +3,20 @@ import { isMistake, isReply } from './cache-errors.js';
 import type { CachedOptions } from './cache-options.js';
 import type { Send } from './cache-reads.js';
 
+/** A value that replaces whatever its key has. */
+export interface Write {
+  readonly key: string;
+  readonly text: string;
+  /** The options of CACHE.SET for its times. */
+  readonly expiry: readonly string[];
+  readonly tags: readonly string[];
+  /** How long the write may take if the key is missing. */
+  readonly leaseMs: number;
+}
+
+/** A write stores nothing if a later one has overtaken it, or if its key was removed meanwhile. */
+export type WriteOutcome = 'stored' | 'overtaken' | 'removed';
+
 /** The way to the server. adapters/guard.ts describes the members. */
 export interface Backend {
   readonly errors: number;
@@ -10,6 +24,7 @@ export interface Backend {
   send(words: readonly string[]): Promise<unknown>;
   sendOptional(words: readonly string[]): Promise<unknown>;
   sendBehind(earlier: Promise<unknown>, words: readonly string[]): Promise<unknown>;
+  overwrite(write: Write, fallback: () => Promise<WriteOutcome>): Promise<WriteOutcome>;
   release(key: string, token: string): Promise<unknown>;
   delete(key: string): Promise<boolean>;
   invalidate(tags: readonly string[], isStale: boolean): Promise<unknown>;
@@ -26,6 +41,7 @@ export function directBackend(send: Send): Backend {
     send,
     sendOptional: send,
     sendBehind: (_earlier, words) => send(words),
+    overwrite: (_write, fallback) => fallback(),
     release: (key, token) => send(['CACHE.RELEASE', key, token]).catch(() => {}),
     delete: (key) => send(['UNLINK', key]).then(Boolean),
     invalidate: (tags, isStale) => send([isStale ? 'CACHE.STALE' : 'CACHE.INVALIDATE', ...tags]),

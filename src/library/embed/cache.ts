@@ -1,7 +1,7 @@
 /** The cache object (docs/guide/caching.md), over any function that sends a command. It needs no server in the process. */
 import { setTimeout as after } from 'node:timers/promises';
 import { type Entry, type LeaseRequest, LoadWaiter } from '../../base/leases.js';
-import { type Backend, drop, report, tellCaller } from './cache-backend.js';
+import { type Backend, drop, report, tellCaller, type Write } from './cache-backend.js';
 import { type CacheEvent, isTraced, traced } from './cache-events.js';
 import { Loader } from './cache-loader.js';
 import {
@@ -17,6 +17,7 @@ import {
   type Serializer,
 } from './cache-options.js';
 import { checkedKey, EntryReader, tagList } from './cache-reads.js';
+import { PendingWrites } from './cache-writes.js';
 
 /** Counts since the cache was made, and its present state. */
 export interface CacheStats {
@@ -64,8 +65,7 @@ export class Cache {
   readonly #reader: EntryReader;
   readonly #loader: Loader;
   readonly #waiter = new LoadWaiter(after);
-  /** By key, the end of its latest `set`. A read that is called meanwhile waits for it, or it would find only the lease. */
-  readonly #writes = new Map<string, Promise<unknown>>();
+  readonly #writes = new PendingWrites();
   readonly #counts: Record<Outcome, number> = { local: 0, hit: 0, stale: 0, miss: 0 };
 
   constructor(backend: Backend, serializer: Serializer = JSON, local?: LocalValues) {
@@ -101,7 +101,7 @@ export class Cache {
     options.signal?.throwIfAborted();
     const kept = this.#local?.get(key, tags);
     if (kept !== undefined) return this.#count('local', event, kept as T);
-    if (this.#writes.has(key)) await this.#writes.get(key);
+    if (this.#writes.has(key)) await this.#writes.endOf(key);
     let entry = UNLEASED;
     try {
       entry = await this.#reader.read(key, tags);
@@ -132,7 +132,7 @@ export class Cache {
     return traced(event, async () => {
       const kept = this.#local?.get(name, tags);
       if (kept !== undefined) return this.#count('local', event, kept as T);
-      if (this.#writes.has(name)) await this.#writes.get(name);
+      if (this.#writes.has(name)) await this.#writes.endOf(name);
       const entry = await this.#reader.read(name, tags).catch((error) => this.#tolerate(error, {}));
       const value = entry?.[0] === 'fresh' ? this.#parse(entry[1], {}) : undefined;
       return this.#count(value === undefined ? 'miss' : 'hit', event, value as T | undefined);
@@ -140,8 +140,8 @@ export class Cache {
   }
 
   /**
-   * Replaces the key's value, and ends a load that has begun. Returns false if it has only removed the old value, as
-   * when another change overtakes it. Rejects like `delete` if the removal fails.
+   * Replaces the key's value, and ends a load that has begun. Returns false if another change overtakes it, or if it has
+   * only removed the old value. Rejects like `delete` if that removal fails.
    */
   async set(key: string, value: unknown, options: EntryOptions = {}): Promise<boolean> {
     checkOptions(options);
@@ -150,28 +150,42 @@ export class Cache {
     const [name, tags] = [checkedKey(key), [...tagsOf(options), ...loaded.addedTags]];
     return traced({ operation: 'set', key: name, tags }, async () => {
       const [text] = this.#loader.serialize(loaded.value, {});
-      const deleted = this.#backend.delete(name);
-      if (text === undefined || loaded.expiry === undefined) return deleted.then(() => false);
-      const leased = this.#backend.sendBehind(deleted, ['CACHE.LEASE', name, `${leaseMsOf(options)}`, ...tags]);
-      const stored = this.#store(name, leased as Promise<Entry<string>>, [text, ...loaded.expiry]);
-      const ended: Promise<unknown> = Promise.allSettled([stored]).then(
-        () => this.#writes.get(name) === ended && this.#writes.delete(name),
-      );
-      this.#writes.set(name, ended);
-      await deleted;
-      return stored;
+      if (text === undefined || loaded.expiry === undefined) return this.#backend.delete(name).then(() => false);
+      return this.#overwrite({ key: name, text, expiry: loaded.expiry, tags, leaseMs: leaseMsOf(options) });
     });
+  }
+
+  async #overwrite(write: Write): Promise<boolean> {
+    let deleted: Promise<boolean> | undefined;
+    const remove = (): Promise<boolean> => {
+      deleted ??= this.#backend.delete(write.key);
+      // Only the caller waits for it, not the reads of the key.
+      deleted.catch(() => {});
+      return deleted;
+    };
+    const written = this.#backend
+      .overwrite(write, async () => ((await this.#store(write, remove())) ? 'stored' : 'removed'))
+      .catch((error: unknown) => {
+        void remove();
+        this.#tolerate(error, {});
+      });
+    return (await this.#writes.add(write.key, written).finally(() => deleted)) === 'stored';
   }
 
   /**
    * A client cannot take a write back, and a frozen node may run it much later. Under a lease it is void by then if the
    * key has been set, deleted or invalidated meanwhile. For the same reason, a lost lease is not taken again.
    */
-  async #store(key: string, leased: Promise<Entry<string>>, words: readonly string[]): Promise<boolean> {
+  async #store({ key, text, expiry, tags, leaseMs }: Write, deleted: Promise<unknown>): Promise<boolean> {
     let token: string | null = null;
     try {
-      [, , token] = await leased;
-      return token !== null && (await this.#backend.send(['CACHE.SET', key, ...words, 'LEASE', token])) !== null;
+      [, , token] = (await this.#backend.sendBehind(deleted, [
+        'CACHE.LEASE',
+        key,
+        `${leaseMs}`,
+        ...tags,
+      ])) as Entry<string>;
+      return token !== null && (await this.#backend.send(['CACHE.SET', key, text, ...expiry, 'LEASE', token])) !== null;
     } catch (error) {
       if (token !== null) await this.#backend.release(key, token);
       this.#tolerate(error, {});

@@ -43,7 +43,7 @@ it.each([
   const [real, failing] = [server().client(), server().client()];
   let late: unknown[] = [];
   vi.spyOn(failing, 'call').mockImplementation((...words) => {
-    if (words.flat()[0] !== 'CACHE.SET') return real.call(...words);
+    if (!words.flat().includes('old')) return real.call(...words);
     late = words;
     return Promise.reject(new Error('UNKNOWNOUTCOME a proxy has given up'));
   });

@@ -56,7 +56,7 @@ describe.each([false, true])('get, set and delete (local: %s)', (local) => {
       () => cache.set('k', undefined),
       () => cache.set('k', 1n),
       () => {
-        server().faults.failNext('OOM command not allowed', { command: 'cache.set' });
+        server().faults.failNext('OOM command not allowed', { command: 'eval' });
         return cache.set('k', 'new');
       },
       () => cache.set('k', 'new', { tags: ['x'.repeat(1001)] }).catch(() => false),
@@ -70,7 +70,7 @@ describe.each([false, true])('get, set and delete (local: %s)', (local) => {
   it('do not resolve while other caches can read the old value', async () => {
     const cache = cacheWith({ local, invalidationTimeout: 300 });
     await cache.set('k', 'old');
-    for (const command of ['cache.set', 'unlink']) server().faults.failNext('READONLY no', { command, times: 1000 });
+    for (const command of ['eval', 'unlink']) server().faults.failNext('READONLY no', { command, times: 1000 });
     await expect(cache.set('k', 'new')).rejects.toThrow('the invalidation has failed');
   });
 });
@@ -87,8 +87,9 @@ describe('a set that is overtaken', () => {
     const client = server().client();
     let late: string[] = [];
     const call = async (...words: string[]): Promise<unknown> => {
-      if (words[0] === 'CACHE.SET') late = words;
-      else if (words[0] !== 'CACHE.RELEASE') return client.call(...words);
+      if (words.includes('"old"')) late = words;
+      // The removal after the failure gets lost, so it cannot be what voids the write.
+      else return words[0] === 'UNLINK' ? 0 : client.call(...words);
       throw new Error('CLUSTERDOWN the outcome is unknown');
     };
     expect(await createCache({ call }, PATIENT).set('k', 'old', { tags: ['t'] })).toBe(false);

@@ -186,6 +186,9 @@ describe('an invalidation', () => {
 });
 
 describe('a write', () => {
+  const setPlainly = (guard: Guard, key: string) =>
+    guard.replace({ key, text: 'v', expiry: [], tags: ['t'] }, 't', true);
+
   it('gives back a lease that comes late', async () => {
     const { client, guard } = await setUp({ isSilent: true });
     await stateAfter(600, guard.send(['CACHE.LEASE', 'k', '1']));
@@ -196,18 +199,18 @@ describe('a write', () => {
 
   it('is undone if a pool sends it after the outage', async () => {
     const { client, guard } = await setUp({ isSilent: true });
-    await stateAfter(600, guard.replace(['CACHE.SET', 'k', 'v']));
+    await stateAfter(600, setPlainly(guard, 'k'));
     const late = client.queue.shift();
     client.resume();
     await pass(1000);
     late?.();
     await pass(0);
-    expect(client.executed.slice(-2)).toEqual(['CACHE.SET k v', 'UNLINK k']);
+    expect(client.executed.slice(-2)).toEqual(['CACHE.SET k v TAGS t', 'UNLINK k']);
   });
 
   it('keeps its key from being read for as long as it may land', async () => {
     const { client, guard, read } = await setUp({ isSilent: true });
-    await stateAfter(600, guard.replace(['CACHE.SET', 'k', 'v']));
+    await stateAfter(600, setPlainly(guard, 'k'));
     const late = client.queue.shift();
     client.resume();
     await pass(1000);
@@ -225,7 +228,7 @@ describe('a write', () => {
     const { client, guard, read } = await setUp({ isSilent: true, latencyMs: 10, refusal });
     await stateAfter(600, read());
     client.resume();
-    for (let i = 0; i < 100; i++) await stateAfter(3, guard.replace(['CACHE.SET', `k${i}`, 'v']));
+    for (let i = 0; i < 100; i++) await stateAfter(3, setPlainly(guard, `k${i}`));
     expect(guard.isAvailable).toBe(true);
     expect(client.executed).toContain('UNLINK k0');
   });

@@ -1,0 +1,151 @@
+/**
+ * Replaces a value in two steps, so that the key is never missing, and a write that runs late is void.
+ *
+ * A lease would void a late write too, but the server grants none on a fresh value. So the first step leaves the value in
+ * place, and takes a ticket from a counter in an extra tag of the key. The second stores the new value if that tag is
+ * still there, and no later ticket has been used. Any other write or removal drops the tag, and so does the last ticket.
+ * A missing key gets a lease to carry the tag.
+ */
+import { randomUUID } from 'node:crypto';
+import { performance } from 'node:perf_hooks';
+import type { Write, WriteOutcome } from '../embed/cache-backend.js';
+import { isMistake, replyOf } from '../embed/cache-errors.js';
+import type { Send } from '../embed/cache-reads.js';
+
+/**
+ * Both scripts take three arguments, and then the value's tags. The counter has a random name, the last ticket that was
+ * used, and the last that was issued. Processes of different releases share it, so its form must stay.
+ */
+const READ_ENTRY = `
+local key, tags, kept, has = KEYS[1], {unpack(ARGV, 4)}, {}, {}
+local entry = redis.pcall('CACHE.ENTRY', key)
+if entry and entry.err then
+  if not entry.err:find('WRONGTYPE') then return entry end
+  entry = {false, 0, 0, 0, {}}
+end
+local name, used, issued
+for _, tag in ipairs(entry and entry[5] or {}) do
+  local a, b, c = tag:match('^ringshard:writes:(%S+) (%d+) (%d+)$')
+  if a then name, used, issued = a, tonumber(b), tonumber(c) else kept[#kept + 1], has[tag] = tag, true end
+end
+local function counter() return 'ringshard:writes:' .. name .. ' ' .. used .. ' ' .. issued end`;
+
+/**
+ * A value that is marked as stale or lacks one of the tags is dropped, since it would not show an invalidation between the
+ * steps. Replies with the counter's name, the ticket, and the PTTL of the old value.
+ */
+const TAKE_TICKET = `${READ_ENTRY}
+local keeps = entry and entry[4] == 0
+for _, tag in ipairs(tags) do keeps = keeps and has[tag] end
+if not (keeps and name) then name, used, issued = ARGV[1], 0, 0 end
+issued = issued + 1
+if not (keeps and entry[1]) then
+  if entry then redis.call('UNLINK', key) end
+  redis.call('CACHE.LEASE', key, ARGV[2], counter(), unpack(keeps and kept or tags))
+  return {name, issued, -1}
+end
+local words, at = {'CACHE.SET', key, entry[1]}, redis.call('PEXPIRETIME', key)
+local function add(word, number) words[#words + 1], words[#words + 2] = word, string.format('%d', number) end
+if at > 0 then add('PXAT', math.max(at - entry[3], 1)) end
+if at > 0 and entry[3] > 0 then add('STALE', entry[3]) end
+if entry[2] > 0 then add('MCFLAGS', entry[2]) end
+for _, word in ipairs({'TAGS', counter(), unpack(kept)}) do words[#words + 1] = word end
+redis.call(unpack(words))
+return {name, issued, redis.call('PTTL', key)}`;
+
+/** While later tickets are out, the value keeps the tags that their writes depend on. */
+const USE_TICKET = `${READ_ENTRY}
+if not entry then return 'removed' end
+local own, ticket = ARGV[1]:match('(%S+) (%d+)')
+if own ~= name or tonumber(ticket) <= used then return 'overtaken' end
+if entry[4] == 1 then
+  redis.call('UNLINK', key)
+  return 'removed'
+end
+used = tonumber(ticket)
+if used < issued then tags = {counter(), unpack(kept)} end
+local words = {'CACHE.SET', key, ARGV[2]}
+for word in ARGV[3]:gmatch('%S+') do words[#words + 1] = word end
+for i, tag in ipairs(tags) do
+  if i == 1 then words[#words + 1] = 'TAGS' end
+  words[#words + 1] = tag
+end
+redis.call(unpack(words))
+return 'stored'`;
+
+/** In characters. As UTF-8, this much stays within the 64 MiB that any script may write. */
+const TEXT_MAX = 16 * 1024 ** 2;
+
+const isBarred = (error: unknown): boolean =>
+  /no permissions to run|^ERR unknown command|^ERR Unknown Redis command/.test(replyOf(error));
+
+/** Whether a write may succeed without the scripts, as when its tags leave no room for the counter. */
+export const needsFallback = (error: unknown): boolean =>
+  isBarred(error) || isMistake(error) || replyOf(error).startsWith('FEATURELEVEL');
+
+/** A list from older to newer, so that only the writes under way keep it from being collected. */
+interface Change {
+  readonly names: readonly string[];
+  next?: Change;
+}
+
+/** Writes the value where the scripts cannot. */
+type Fallback = (reason: unknown) => Promise<WriteOutcome>;
+
+export class Overwriter {
+  #lastChange: Change = { names: [] };
+  /** Why this client cannot run the scripts. */
+  #barredBy: unknown;
+
+  /** Call when a removal of these keys or tags begins. */
+  noteChange(names: readonly string[]): void {
+    this.#lastChange.next = { names };
+    this.#lastChange = this.#lastChange.next;
+  }
+
+  async write(write: Write, send: Send, fallback: Fallback): Promise<WriteOutcome> {
+    const { key, text, expiry, tags, leaseMs } = write;
+    this.noteChange([key]);
+    const since = this.#lastChange;
+    if (this.#barredBy !== undefined) return fallback(this.#barredBy);
+    if (text.length > TEXT_MAX) return fallback(new Error(`the value of ${key} is too long for a script`));
+    const run = (script: string, ...args: [string, string, string]): Promise<unknown> =>
+      send(['EVAL', script, '1', key, ...args, ...tags]);
+    for (;;) {
+      const began = performance.now();
+      let [name, ticket, ttlMs] = ['', 0, 0];
+      try {
+        [name, ticket, ttlMs] = (await run(TAKE_TICKET, randomUUID(), `${leaseMs}`, '')) as [string, number, number];
+      } catch (error) {
+        return this.#fallBack(error, write, since, send, fallback);
+      }
+      const outcome = (await run(USE_TICKET, `${name} ${ticket}`, text, expiry.join(' '))) as WriteOutcome;
+      // The old value may have expired between the steps, and the counter with it. The server rounds its time.
+      const hasExpired = outcome === 'removed' && ttlMs >= 0 && performance.now() - began + 1 >= ttlMs;
+      if (!hasExpired || hasChanged([key, ...tags], since)) return outcome;
+    }
+  }
+
+  async #fallBack(
+    error: unknown,
+    { key, tags }: Write,
+    since: Change,
+    send: Send,
+    fallback: Fallback,
+  ): Promise<WriteOutcome> {
+    if (!needsFallback(error)) throw error;
+    if (isBarred(error)) this.#barredBy = error;
+    // A write that starts afresh would overtake the changes that were called after it.
+    if (hasChanged([key], since)) return 'overtaken';
+    if (!hasChanged(tags, since)) return fallback(error);
+    await send(['UNLINK', key]);
+    return 'removed';
+  }
+}
+
+function hasChanged(names: readonly string[], since: Change): boolean {
+  const wanted = new Set(names.map(String));
+  for (let change = since.next; change !== undefined; change = change.next)
+    if (change.names.some((name) => wanted.has(String(name)))) return true;
+  return false;
+}
