@@ -68,9 +68,9 @@ async function subjectOf({ plan, command }: Request<'run' | 'sweep'>, signal: Ab
 async function replay(request: Request<'run'>, trace: TraceOption): Promise<number> {
   const file = new TraceFile(trace.file);
   try {
-    const format = await file.readFormat();
+    const format = await file.readFormat(trace.choices);
     const plan = trace.planFor(format);
-    await file.sortIfShort(format);
+    await file.sortIfShort(format, trace.order);
     return await run({ ...request, plan }, file);
   } finally {
     file.close();

@@ -65,3 +65,19 @@ it('replays MONITOR at its pace up to a malformed line, and fails with its numbe
   const refused = await replay(`memcached://127.0.0.1:${server.port}`, folder);
   expect(refused).toMatchObject({ code: 2, errors: expect.stringContaining('needs a redis://') });
 });
+
+it('orders the lines and chooses the columns as told, and does not wait for a time that cannot be right', async () => {
+  const text = 'time,name,op,body_bytes_sent\n1700000000,a,get,1\n0,a,set,1\n';
+  for (const [order, hits] of [
+    ['time', 1],
+    ['file', 0],
+  ] as const) {
+    const server = await started(new RespServer());
+    const args = ['--order', order, '--columns', 'key=name', '--value-size', '7'];
+    const { code, output } = await replay(`redis://127.0.0.1:${server.port}`, folderOf({ trace: text }), ...args);
+    expect([code, server.store.hits, server.store.get('a')?.length], output).toEqual([0, hits, 7]);
+  }
+  const { port } = await started(new RespServer());
+  const refused = await replay(`redis://127.0.0.1:${port}`, folderOf({ trace: 'key\na\n' }), '--columns', 'size=bytes');
+  expect(refused.errors).toContain("no column 'bytes'");
+});

@@ -1,6 +1,6 @@
 /** Reads a trace from memory as a replay would from a file. */
 import { Readable } from 'node:stream';
-import type { Trace } from '../../../src/cli/load/plan/trace.js';
+import type { ColumnChoices, Trace } from '../../../src/cli/load/plan/trace.js';
 import { formatOf } from '../../../src/cli/load/trace/format.js';
 import { TraceReader } from '../../../src/cli/load/trace/reader.js';
 import type { TraceRequest } from '../../../src/cli/load/trace/request.js';
@@ -14,17 +14,22 @@ export interface ReadTrace {
   readonly warnings: readonly string[];
 }
 
-export function traceOf(head: string, speed?: number): Trace {
-  return { file: 'trace', format: formatOf(head), speed, warmupRequests: 0, fillsUnknown: false };
+export function traceOf(head: string, speed?: number, choices?: ColumnChoices): Trace {
+  return { file: 'trace', format: formatOf(head, choices), speed, warmupRequests: 0, fillsUnknown: false };
 }
 
 /** The bytes arrive three at a time, so that characters and line ends are split. */
-export async function readTrace(contents: string | Buffer, speed?: number, isPiped = false): Promise<ReadTrace> {
+export async function readTrace(
+  contents: string | Buffer,
+  speed?: number,
+  isPiped = false,
+  choices?: ColumnChoices,
+): Promise<ReadTrace> {
   const bytes = Buffer.from(contents);
   const chunks = Array.from({ length: Math.ceil(bytes.length / 3) }, (_, i) => bytes.subarray(3 * i, 3 * i + 3));
   const texts: string[] = [];
   for await (const text of textOf(Readable.from(chunks))) texts.push(text);
-  const trace = traceOf(texts.join(''), speed);
+  const trace = traceOf(texts.join(''), speed, choices);
   const reader = new TraceReader(trace, () => {});
   const sorted = isPiped ? undefined : sortByTime(texts.join(''), trace.format);
   for (const part of sorted ? [sorted] : texts.map((text) => ({ text }))) reader.receive(part);

@@ -19,6 +19,8 @@ export const PRELOAD: u8 = 4;
 export const SETUP: u8 = 8;
 /** Already counted as sent, so a retry does not count it again. */
 export const COUNTED: u8 = 16;
+/** A replay has added it to learn whether a key exists. An error reply to it fails no request. */
+export const PROBE: u8 = 32;
 
 @unmanaged
 export class Entry {

@@ -3,7 +3,7 @@
  * The engine reads the replies, and counts and times them. An entry's `key` is the host's id for the request, and its
  * `version` the request's size.
  */
-import { COUNTED, connectionAt, MEASURED, push, SECOND, SETUP } from "./connection";
+import { COUNTED, connectionAt, MEASURED, PROBE, push, SECOND, SETUP } from "./connection";
 
 export let isReplaying: bool = false;
 
@@ -14,13 +14,14 @@ export function useGivenRequests(): void {
 /** Queues a request. `isFill`: it is the write after a miss. */
 export function give(
   number: u32, id: u32, operation: u32, bytes: u32, intended: f64, isMeasured: bool, isCounted: bool, isFill: bool,
+  isProbe: bool,
 ): void {
   const e = push(connectionAt(number));
   e.key = id;
   e.version = bytes;
   e.operation = <u8>operation;
   e.intended = intended;
-  e.flags = (isMeasured ? MEASURED : 0) | (isCounted ? COUNTED : 0) | (isFill ? SECOND : 0);
+  e.flags = (isMeasured ? MEASURED : 0) | (isCounted ? COUNTED : 0) | (isFill ? SECOND : 0) | (isProbe ? PROBE : 0);
 }
 
 /** Returns whether the next request must begin with a SELECT, and if so expects its reply. */

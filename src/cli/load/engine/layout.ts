@@ -88,6 +88,8 @@ export const OUTCOME_DONE: u32 = 0;
 export const OUTCOME_MISS: u32 = 1;
 export const OUTCOME_ERROR: u32 = 2;
 export const OUTCOME_RETURNED: u32 = 3;
+/** The server has refused a replay's question whether a key exists. */
+export const OUTCOME_UNKNOWN: u32 = 4;
 
 /** Failure reasons. */
 export const FAIL_REPLY: u32 = 0;

@@ -1,11 +1,11 @@
 /** Settles a request once it is answered or lost: counts it, records its latency, verifies or retries it. */
-import { Connection, Entry, MEASURED, PRELOAD, push, SECOND, SETUP } from "./connection";
+import { Connection, Entry, MEASURED, PRELOAD, PROBE, push, SECOND, SETUP } from "./connection";
 import { isReplaying, reportOutcome } from "./given";
 import {
   COUNT_BYTES_RECEIVED, COUNT_FAILED, COUNT_HIT_BYTES, COUNT_HITS, COUNT_MISSED_BYTES, COUNT_MISSES, COUNT_SUCCEEDED,
   FAIL_MISSING, FAIL_MOVED, FAIL_PRELOAD, FAIL_REPLY, FAIL_SETUP, FAIL_STALE, FAIL_TIMEOUT, FAIL_WRONG,
   HISTOGRAM_LATENCY, HISTOGRAM_SERVICE, KIND_INSERT, KIND_LOOKUP, KIND_MODIFY, KIND_READ, KIND_WRITE,
-  OUTCOME_DONE, OUTCOME_ERROR, OUTCOME_MISS,
+  OUTCOME_DONE, OUTCOME_ERROR, OUTCOME_MISS, OUTCOME_UNKNOWN,
 } from "./layout";
 import { kindOf } from "./operation";
 import { keyBytes, keyLength } from "./program";
@@ -107,6 +107,7 @@ export function settle(c: Connection, e: Entry, outcome: u32, text: usize, lengt
 }
 
 function settleGiven(c: Connection, e: Entry, outcome: u32, text: usize, length: u32, bytes: u32): void {
+  if (outcome == ERROR && (e.flags & PROBE) != 0) outcome = OUTCOME_UNKNOWN;
   if (outcome == ERROR) reportFailure(c.number, FAIL_REPLY, e.operation, text, length);
   const hasEnded = reportOutcome(e.key, outcome, c.foundBytes);
   if ((e.flags & MEASURED) == 0) return;

@@ -2,7 +2,14 @@
 import { UsageError } from '../../shared/usage-error.js';
 import { MAX_TRACE_CONNECTIONS } from '../plan/limits.js';
 import type { Load, Plan } from '../plan/plan.js';
-import { hasTimes, TRACE_OPERATIONS, type TraceFormat, traceName } from '../plan/trace.js';
+import {
+  type ColumnChoices,
+  hasTimes,
+  TRACE_OPERATIONS,
+  type TraceFormat,
+  type TraceOrder,
+  traceName,
+} from '../plan/trace.js';
 import type { GivenOption } from './command-line.js';
 import { pipelineOf } from './load-of.js';
 import { TRACE } from './table/trace.js';
@@ -29,6 +36,9 @@ const REPLACED: readonly (readonly [readonly string[], string])[] = [
 /** A trace that the command line names. */
 export interface TraceOption {
   readonly file: string;
+  readonly choices: ColumnChoices;
+  /** Undefined if the times decide. */
+  readonly order: TraceOrder | undefined;
   /** Throws a `UsageError` if an option does not suit the format. */
   planFor(format: TraceFormat): Plan;
 }
@@ -52,7 +62,8 @@ export function traceOf(file: string, base: Plan, values: RunValues): TraceOptio
   if (base.connections > MAX_TRACE_CONNECTIONS) {
     throw new UsageError(`--trace takes at most ${MAX_TRACE_CONNECTIONS} --connections`);
   }
-  return { file, planFor: (format) => planOf(file, format, base, values) };
+  const choices = { named: values.columns ?? {}, hasOwnSizes: values.values !== undefined };
+  return { file, choices, order: values.order, planFor: (format) => planOf(file, format, base, values) };
 }
 
 function planOf(file: string, format: TraceFormat, base: Plan, values: RunValues): Plan {

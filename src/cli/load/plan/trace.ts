@@ -3,6 +3,16 @@ import type { Operation } from './workload.js';
 
 export type Column = 'time' | 'key' | 'size' | 'operation' | 'ttl' | 'count';
 
+/** What the command line says about the columns. */
+export interface ColumnChoices {
+  /** The name of each column that it chooses, or an empty one for none. `exptime` is a TTL in memcached's form. */
+  readonly named: { readonly [C in Column | 'exptime']?: string };
+  /** It gives the sizes of the values. */
+  readonly hasOwnSizes: boolean;
+}
+
+export type TraceOrder = 'time' | 'file';
+
 export interface CsvFormat {
   readonly kind: 'csv';
   /** A space stands for any run of blanks. */
@@ -15,11 +25,15 @@ export interface CsvFormat {
   readonly header?: string;
   /** Units per second. */
   readonly timeUnit: number;
+  /** The times are dates without separators, such as 20300131120000. */
+  readonly hasCompactTimes: boolean;
   readonly ttlUnit: number;
-  /** A larger TTL, in seconds, is a Unix time. */
+  /** A larger TTL, in seconds, may be a Unix time. */
   readonly ttlMax: number;
   /** The key's size follows the key, which may then have separators without quotes. */
   readonly hasKeySize: boolean;
+  /** Warnings about the choice of the columns. */
+  readonly doubts: readonly string[];
 }
 
 export type TraceFormat = (CsvFormat | { readonly kind: 'monitor' }) & {

@@ -4,6 +4,7 @@ import type { Plan } from '../plan/plan.js';
 import type { Trace } from '../plan/trace.js';
 import type { TracePart } from '../trace/file.js';
 import { TraceReader } from '../trace/reader.js';
+import { YEAR_SECONDS } from '../trace/request.js';
 import type { LoadEngine } from '../worker/load-engine.js';
 import type { ReplaySummary } from '../worker/messages.js';
 import type { Links } from './routes.js';
@@ -16,6 +17,8 @@ const IN_FLIGHT_BYTES_MAX = 64 * 1024 ** 2;
 const WARMUP_IN_FLIGHT_MAX = 256;
 
 /** A part of the trace: the warm-up by requests, or the run. */
+const STALL_SECONDS = 3600;
+
 export interface Stage {
   /** The requests that are due in this period are measured, and none starts after it. */
   readonly from: number;
@@ -126,10 +129,11 @@ export class Replay {
     return true;
   }
 
-  /** A request whose time goes backwards is due with the one before it. */
+  /** A request whose time goes backwards is due with the one before it. So is one after a leap that would stall the run. */
   #dueAt(time: number, now: number): number {
     if (this.#lastTime === undefined) return now;
-    return this.#lastDue + (Math.max(0, time - this.#lastTime) * 1e6) / (this.#trace.speed ?? 1);
+    const [gap, speed] = [Math.max(0, time - this.#lastTime), this.#trace.speed ?? 1];
+    return gap > YEAR_SECONDS && gap / speed > STALL_SECONDS ? this.#lastDue : this.#lastDue + (gap * 1e6) / speed;
   }
 
   /** Starts no more requests. */
@@ -139,6 +143,10 @@ export class Replay {
 
   skip(reason: string, matters?: boolean): void {
     this.#reader.skip(reason, matters);
+  }
+
+  warn(text: string): void {
+    this.#reader.warn(text);
   }
 
   /** Starts no more requests, and fails the run. The first reason counts. */

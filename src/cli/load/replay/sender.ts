@@ -5,8 +5,10 @@ import {
   COUNT_MISSED_BYTES,
   COUNT_MISSES,
   OUTCOME_DONE,
+  OUTCOME_ERROR,
   OUTCOME_MISS,
   OUTCOME_RETURNED,
+  OUTCOME_UNKNOWN,
 } from '../engine/layout.js';
 import { MAX_LINE_BYTES } from '../plan/limits.js';
 import type { Plan } from '../plan/plan.js';
@@ -54,6 +56,7 @@ interface Job extends Ordered<Job> {
 export interface SenderOwner {
   /** A request is not sent. */
   skip(reason: string, matters?: boolean): void;
+  warn(text: string): void;
   /** The replay cannot go on. */
   abort(failure: string): void;
 }
@@ -173,7 +176,7 @@ export class Sender implements RequestSource {
       return;
     }
     const { exports } = this.#engine;
-    const { action, database } = job.request;
+    const { action, database, words } = job.request;
     const switches = exports.switchDatabase(link, database) !== 0;
     job.prefix = switches ? encodeCommand(['SELECT', String(this.#plan.target.database + database)]).head : '';
     job.due ??= now;
@@ -181,7 +184,9 @@ export class Sender implements RequestSource {
     this.#given[id] = job;
     const bytes = job.prefix.length + lengthOf(job.encoded as Encoded);
     const row = ROWS[action] ?? OTHER;
-    exports.give(link, id, row, bytes, job.due, Number(job.isMeasured), Number(job.isCounted), Number(job.isFilling));
+    const { due, isMeasured, isCounted, isFilling } = job;
+    const isProbe = action === 'read' && (isFilling || words?.[0] === 'MEMORY');
+    exports.give(link, id, row, bytes, due, Number(isMeasured), Number(isCounted), Number(isFilling), Number(isProbe));
   }
 
   write(id: number, at: number): number {
@@ -220,8 +225,13 @@ export class Sender implements RequestSource {
   }
 
   /** Counts a lookup that needs no fill. */
-  #countLookup({ request, isMeasured }: Job, outcome: number, bytes: number): void {
-    if (outcome !== OUTCOME_DONE && outcome !== OUTCOME_MISS) return;
+  #countLookup({ request, isMeasured, isFilling }: Job, outcome: number, bytes: number): void {
+    if (outcome === OUTCOME_UNKNOWN)
+      this.#owner.warn(
+        'the server has refused MEMORY USAGE, so every empty reply counts as a miss, and reads of several keys do not count: allow that command',
+      );
+    // Without the probe's answer, an empty first reply is the only evidence.
+    if (outcome === OUTCOME_ERROR || (outcome === OUTCOME_UNKNOWN && !isFilling)) return;
     let isHit = outcome === OUTCOME_DONE;
     if (request.action === 'get') this.#lookAside.onHit(request);
     if (request.action === 'read') isHit = this.#lookAside.onRead(request, isHit, isMeasured);

@@ -16,6 +16,7 @@ const ACTIONS: ReadonlyMap<string, Action> = new Map(
     set: 'set setex psetex setnx getset cache.set',
     delete: 'del unlink getdel delex delifeq',
     expire: 'expire pexpire expireat pexpireat persist',
+    inspect: 'cache.entry',
     invalidate: 'cache.invalidate cache.stale',
   }).flatMap(([action, names]) => names.split(' ').map((name) => [name, action as Action] as const)),
 );

@@ -1,6 +1,7 @@
 /** Parses the rows of a trace in CSV. */
 import { MAX_VALUE_BYTES } from '../plan/template.js';
-import type { CsvFormat } from '../plan/trace.js';
+import type { Column, CsvFormat } from '../plan/trace.js';
+import { RELATIVE_MAX } from '../worker/wire-memcached.js';
 import { cellsOf, isComment, isEmptyRow } from './cells.js';
 import { doubtsOf } from './doubts.js';
 import {
@@ -11,6 +12,7 @@ import {
   type RequestSink,
   TraceError,
   UNKNOWN_SIZE,
+  YEAR_SECONDS,
 } from './request.js';
 
 const OPERATIONS: readonly (readonly [Action, string])[] = [
@@ -45,7 +47,7 @@ const COMPACT_TIME = /^(20\d\d)(0[1-9]|1[0-2])([0-3]\d)([0-2]\d)([0-5]\d)([0-5]\
 const NOTHING = /^(|-|null|nil|none|nan|n\/?a|\\N)$/i;
 
 export function csvParser(format: CsvFormat, sink: RequestSink): LineParser {
-  const { columns, timeUnit, ttlUnit, ttlMax } = format;
+  const { columns, ttlUnit } = format;
   const addRow = (cells: readonly string[], line: number, weight: number): void => {
     const key = readKey(cells, format);
     const operation = cellAt(cells, columns.operation) ?? 'get';
@@ -55,9 +57,9 @@ export function csvParser(format: CsvFormat, sink: RequestSink): LineParser {
       return;
     }
     const size = readSize(cellAt(cells, columns.size), action);
-    const time = readTime(cellAt(cells, columns.time) ?? '0', timeUnit);
+    const time = readTime(cellAt(cells, columns.time) ?? '0', format);
     const given = readTtl(cellAt(cells, columns.ttl) ?? '0') / ttlUnit;
-    const ttl = given > ttlMax ? ttlUntil(given, time, sink) : given;
+    const ttl = given > RELATIVE_MAX ? longTtl(given, time, format, sink) : given;
     for (let left = readCount(cellAt(cells, columns.count)); left > 0; left--) {
       if (size > MAX_VALUE_BYTES) sink.skip('values over 16 MiB');
       else sink.add({ line, time, action, keys: [key], database: 0, size, ttl, words: undefined, weight });
@@ -88,17 +90,28 @@ function cellAt(cells: readonly string[], column: number): string | undefined {
 /** In seconds, or NaN if the line has none. */
 export function csvTime(text: string, format: CsvFormat): number {
   try {
-    return timeOf(rowOf(text, format)?.[format.columns.time] ?? '', format.timeUnit);
+    return timeIn(rowOf(text, format)?.[format.columns.time] ?? '', format);
   } catch {
     return Number.NaN;
   }
 }
 
-function ttlUntil(expiry: number, time: number, sink: RequestSink): number {
+/** A value above 30 days is either seconds, or the Unix time at which the key expires. */
+function longTtl(given: number, time: number, { names, columns, ttlMax }: CsvFormat, sink: RequestSink): number {
+  if (ttlMax === Number.MAX_VALUE) return given;
+  // No application stores a value that expired years ago. But memcached would read it so, and the user may ask for that.
+  if (ttlMax !== RELATIVE_MAX && (given <= ttlMax || given < time - YEAR_SECONDS)) {
+    const name = names[columns.ttl] as string;
+    if (given > ttlMax || /^exp.?time/i.test(name))
+      sink.warn(
+        `some values of ${quoted(name)} are too early for Unix times, and were taken as seconds: --columns exptime=${name} reads them as memcached does`,
+      );
+    return given;
+  }
   // A time that was already past becomes the shortest TTL.
-  if (time >= UNIX_TIME_MIN) return Math.max(expiry - time, Number.MIN_VALUE);
+  if (time >= UNIX_TIME_MIN) return Math.max(given - time, Number.MIN_VALUE);
   sink.warn('some expiries look like Unix times, but the requests have none, so those keys do not expire in time');
-  return expiry;
+  return given;
 }
 
 /** Rejoins a key whose separators have split it, so that `count` cells remain. */
@@ -129,9 +142,16 @@ export function actionOf(text: string): Action | undefined {
   return ACTIONS.get(text) ?? ACTIONS.get(text.toLowerCase());
 }
 
+export function isCompactTime(cell: string): boolean {
+  return COMPACT_TIME.test(cell);
+}
+
+function timeIn(cell: string, { timeUnit, hasCompactTimes }: CsvFormat): number {
+  return timeOf(hasCompactTimes ? cell.replace(COMPACT_TIME, '$1-$2-$3 $4:$5:$6') : cell, timeUnit);
+}
+
 /** In seconds, or NaN. A time without a zone is taken as UTC, since only differences matter. */
-export function timeOf(cell: string, unit: number): number {
-  const text = cell.length === 14 ? cell.replace(COMPACT_TIME, '$1-$2-$3 $4:$5:$6') : cell;
+export function timeOf(text: string, unit: number): number {
   const number = decimalOf(text);
   if (!Number.isNaN(number)) return number / unit;
   const [, day, clock, fraction = '0', zone = 'Z'] = ISO_TIME.exec(text.replace(NAMED_DAY, withIsoDay)) ?? [];
@@ -158,6 +178,18 @@ function decimalOf(text: string): number {
   return Number.isFinite(number) ? number : Number.NaN;
 }
 
+/** Whether a cell makes sense in such a column. */
+export function isReadable(column: Column, cell: string): boolean {
+  try {
+    if (column === 'size') readSize(cell, 'get');
+    if (column === 'count') readCount(cell);
+    if (column === 'operation') readAction(cell);
+    return column !== 'time' || !Number.isNaN(timeOf(cell, 1));
+  } catch {
+    return false;
+  }
+}
+
 /** Undefined for an operation that is skipped. */
 function readAction(text: string): Action | undefined {
   const action = actionOf(text);
@@ -167,15 +199,16 @@ function readAction(text: string): Action | undefined {
   );
 }
 
-function readTime(text: string, unit: number): number {
-  const time = timeOf(text, unit);
+function readTime(text: string, format: CsvFormat): number {
+  const time = timeIn(text, format);
   if (Number.isNaN(time))
     throw new TraceError(`${quoted(text)} is no time: expected a number, or such as 2030-01-31T12:00:00Z`);
   return time;
 }
 
-function readCount(text = '1'): number {
-  const count = decimalOf(text);
+function readCount(text: string | undefined): number {
+  if (text === undefined) return 1;
+  const count = NOTHING.test(text) ? 1 : decimalOf(text);
   if (Number.isInteger(count) && count <= COUNT_MAX) return count;
   throw new TraceError(`${quoted(text)} is no count of requests: expected a whole number up to ${COUNT_MAX}`);
 }

@@ -4,8 +4,8 @@ import type { Readable } from 'node:stream';
 import { systemErrorText } from '../../../config/error.js';
 import { UsageError } from '../../shared/usage-error.js';
 import { MAX_LINE_BYTES } from '../plan/limits.js';
-import { hasTimes, type TraceFormat, traceName } from '../plan/trace.js';
-import { formatOf, HEAD_LINES } from './format.js';
+import { type ColumnChoices, hasTimes, type TraceFormat, type TraceOrder, traceName } from '../plan/trace.js';
+import { formatOf, HEAD_LINES, SAMPLE_LINES } from './format.js';
 import { TraceError } from './request.js';
 import { type SortedTrace, sortByTime } from './sort.js';
 import { textOf } from './text.js';
@@ -45,7 +45,9 @@ export class TraceFile {
   }
 
   /** Call it once, before `read`. */
-  async readFormat(): Promise<TraceFormat> {
+  async readFormat(choices: ColumnChoices): Promise<TraceFormat> {
+    // A pipe may carry live traffic.
+    const wanted = this.bytes === 0 ? HEAD_LINES : SAMPLE_LINES;
     let head = '';
     let lines = 0;
     let part: TracePart;
@@ -54,19 +56,30 @@ export class TraceFile {
       this.#head.push(part);
       head += part.text ?? '';
       lines += part.text?.match(/\r\n?|\n/g)?.length ?? 0;
-    } while (part.text !== undefined && lines <= HEAD_LINES && head.length <= MAX_LINE_BYTES);
+    } while (part.text !== undefined && lines <= wanted && head.length <= MAX_LINE_BYTES);
     const name = traceName(this.#file);
-    if (part.text === undefined && part.failure !== undefined) throw new TraceError(`${name}: ${part.failure}`);
+    if (part.text === undefined && part.failure !== undefined && lines <= HEAD_LINES)
+      throw new TraceError(`${name}: ${part.failure}`);
     try {
-      return formatOf(head);
+      return formatOf(head, choices);
     } catch (error) {
       throw error instanceof TraceError ? new TraceError(`${name}: ${error.message}`) : error;
     }
   }
 
   /** Call it after `readFormat`. A pipe may carry live traffic, and is never waited for. */
-  async sortIfShort(format: TraceFormat): Promise<void> {
-    if (this.bytes === 0 || this.bytes > SORTED_BYTES_MAX || !hasTimes(format)) return;
+  async sortIfShort(format: TraceFormat, order: TraceOrder | undefined): Promise<void> {
+    const text = order !== 'file' && hasTimes(format) ? await this.#readIfShort() : undefined;
+    if (text === undefined && order === 'time')
+      throw new UsageError(
+        '--order time needs a complete file with times, and up to 64 MiB of text: sort any other trace yourself',
+      );
+    const sorted = text === undefined ? undefined : sortByTime(text, format, order === 'time');
+    if (sorted !== undefined) this.#head.splice(0, this.#head.length - 1, sorted);
+  }
+
+  async #readIfShort(): Promise<string | undefined> {
+    if (this.bytes === 0 || this.bytes > SORTED_BYTES_MAX) return undefined;
     const head = this.#head;
     let last = head.at(-1) as TracePart;
     for (let length = 0; last.text !== undefined && length <= SORTED_BYTES_MAX; head.push(last)) {
@@ -74,9 +87,8 @@ export class TraceFile {
       last = await this.#next();
     }
     this.#headParts = head.length;
-    if (last.text !== undefined || last.failure !== undefined) return;
-    const sorted = sortByTime(head.map(({ text = '' }) => text).join(''), format);
-    if (sorted !== undefined) head.splice(0, head.length - 1, sorted);
+    if (last.text !== undefined || last.failure !== undefined) return undefined;
+    return head.map(({ text = '' }) => text).join('');
   }
 
   /** Roughly how many of `bytes` have been passed on. */

@@ -28,12 +28,18 @@ export function isMonitorLine(text: string): boolean {
 /** `speed` divides the TTLs in the commands. */
 export function monitorParser(speed: number, sink: RequestSink): LineParser {
   const commands = new RecordedCommands(speed, sink);
+  let last = '';
   return (text, line) => {
-    const [head, time, database] = HEAD.exec(text) ?? [];
+    const [head, time = '', database] = HEAD.exec(text) ?? [];
     if (head === undefined) {
       if (CHATTER.test(text)) return;
       throw new TraceError(`${quoted(text)} is no line of MONITOR`);
     }
+    if (isMisprinted(last, time))
+      sink.warn(
+        "the times go back within a second and vary in their number of digits, as Dragonfly's do, so the pace is not the recorded one: give --speed max",
+      );
+    last = time;
     const words = wordsOf(text, head.length);
     const isShortened = text.includes(' more bytes)"');
     if (MORE_ARGUMENTS.test(words.at(-1) ?? '') || (isShortened && PARSES_VALUES.test(words[0] ?? ''))) {
@@ -45,6 +51,13 @@ export function monitorParser(speed: number, sink: RequestSink): LineParser {
     sink.paddedBytes += padded;
     commands.add(words, { line, time: Number(time), database: Number(database), weight: text.length + padded });
   };
+}
+
+/** Microseconds without their leading zeros read as a later time than the longer number that follows them. */
+function isMisprinted(last: string, time: string): boolean {
+  if (time.length <= last.length) return false;
+  const [before, now] = [Number(last), Number(time)];
+  return now < before && Math.floor(now) === Math.floor(before);
 }
 
 function wordsOf(text: string, from: number): string[] {

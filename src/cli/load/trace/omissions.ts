@@ -1,6 +1,6 @@
 /** Counts what a replay leaves out or makes up, and warns if that is enough to change its result. */
 import { countText, shareText } from '../show/numbers.js';
-import type { TraceRequest } from './request.js';
+import { type TraceRequest, YEAR_SECONDS } from './request.js';
 import { STEP_BACK_SECONDS } from './sort.js';
 
 /** A smaller share of the requests or reads cannot move the miss ratio by a point. */
@@ -22,9 +22,11 @@ export class Omissions {
   /** How many requests are far older than one before them, and the line of the first. */
   #unordered = 0;
   #unorderedLine = 0;
+  /** The first line that is over a year later than all before it. */
+  #leapLine: number | undefined;
 
   count({ weight, time, line }: TraceRequest): void {
-    this.#requests++;
+    if (this.#requests++ > 0 && time > this.#latest + YEAR_SECONDS) this.#leapLine ??= line;
     this.#bytes += weight;
     this.#latest = Math.max(this.#latest, time);
     if (time < this.#latest - STEP_BACK_SECONDS && this.#unordered++ === 0) this.#unorderedLine = line;
@@ -53,9 +55,13 @@ export class Omissions {
     }
     if (this.#unordered > SHARE_THAT_MATTERS * this.#requests) {
       warnings.push(
-        `the time goes back at line ${this.#unorderedLine}, so requests were sent out of order; a long or piped trace must be sorted first`,
+        `the time goes back at line ${this.#unorderedLine}, and the requests were sent in the order of the lines: --order time sorts them, but a long or piped trace must be sorted first`,
       );
     }
+    if (this.#leapLine !== undefined)
+      warnings.push(
+        `the time leaps by over a year at line ${this.#leapLine}, so some times are wrong or have another unit`,
+      );
     return warnings;
   }
 }

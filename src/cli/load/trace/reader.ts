@@ -127,7 +127,7 @@ export class TraceReader implements RequestSink {
     if (part === undefined) return false;
     if ('numbers' in part) {
       this.#numbers = part.numbers;
-      this.warn(part.warning);
+      if (part.warning !== undefined) this.warn(part.warning);
     }
     if (part.text !== undefined) {
       this.#text = part.text;

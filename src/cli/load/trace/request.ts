@@ -32,6 +32,9 @@ export const UNKNOWN_SIZE = -2;
 /** A write counts as the fill of a read if it follows within this many recorded seconds. */
 export const FILL_SECONDS = 10;
 
+/** A trace's times that are further apart than this cannot be right. */
+export const YEAR_SECONDS = 365 * 86_400;
+
 /** All texts of a trace have one byte per character. */
 export interface TraceRequest {
   readonly line: number;

@@ -76,6 +76,7 @@ export interface LoadEngineExports {
     measured: number,
     counted: number,
     fill: number,
+    probe: number,
   ): void;
   switchDatabase(connection: number, database: number): number;
   pending(connection: number): number;

@@ -1,8 +1,11 @@
 /** Options for the replay of a trace. */
 import { UsageError } from '../../../shared/usage-error.js';
 import { readCount, readDecimal } from '../../plan/quantity.js';
-import { single } from '../option.js';
+import type { ColumnChoices } from '../../plan/trace.js';
+import { listOf, oneOf, single } from '../option.js';
 import { readPath } from './output.js';
+
+const ROLES = ['key', 'time', 'size', 'operation', 'ttl', 'exptime', 'count'];
 
 export const TRACE = {
   trace: single(
@@ -23,6 +26,25 @@ export const TRACE = {
     },
     readSpeed,
   ),
+  columns: single(
+    {
+      names: ['columns'],
+      argument: '<list>',
+      summary: 'the columns of a CSV trace by their names, as in key=id,time=ts; size= uses none',
+      default: 'recognized from the header and the first rows',
+    },
+    readColumns,
+  ),
+  order: oneOf(
+    {
+      names: ['order'],
+      argument: '<time|file>',
+      summary: 'sort the lines by their times, or keep the order of the file',
+      default: 'decided by the times',
+    },
+    'time',
+    'file',
+  ),
   warmupRequests: single(
     {
       names: ['warmup-requests'],
@@ -33,6 +55,16 @@ export const TRACE = {
     (text) => readCount(text, 0, 1e12),
   ),
 };
+
+function readColumns(text: string): ColumnChoices['named'] {
+  const pairs = text.split(',').map((pair) => {
+    const [, role = '', name = ''] = /^\s*(\w+)\s*=(.*)$/.exec(pair) ?? [];
+    if (!ROLES.includes(role)) throw new UsageError(`expected pairs such as key=id, for ${listOf(ROLES)}`);
+    if (role === 'key' && name.trim() === '') throw new UsageError('a trace needs a column for the key');
+    return [role, name.trim()];
+  });
+  return Object.fromEntries(pairs);
+}
 
 function readSpeed(text: string): number | 'max' {
   if (text.toLowerCase() === 'max') return 'max';

@@ -191,3 +191,10 @@ describe('usage errors', () => {
     expect(() => new Rig(monitorOf('GET a'), [], 'memcached://h')).toThrow('needs a redis://');
   });
 });
+
+it('a refused question whether a key exists fails no request, and the empty reply counts as a miss', () => {
+  const rig = Object.assign(new Rig(monitorOf('HGET a f', 'SUNION b c'), MAX), { refusesProbes: true }).finish();
+  expect(rig.log.filter((line) => line.startsWith('MEMORY'))).toHaveLength(3);
+  expect(rig.harness.counts()).toMatchObject({ failed: 0, hits: 0, misses: 1 });
+  expect(rig.replay.summary().warnings).toEqual([expect.stringContaining('refused MEMORY USAGE')]);
+});

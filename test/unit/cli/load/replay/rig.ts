@@ -14,6 +14,7 @@ export class Rig {
   readonly log: string[] = [];
   /** The bytes that each connection has written and the server has not read. */
   readonly written: Buffer[];
+  refusesProbes = false;
   /** The parsed commands that each connection waits for. */
   readonly #waiting: Buffer[][][];
 
@@ -77,6 +78,8 @@ export class Rig {
     const [name = '', key = ''] = words;
     if (name === 'SET') words[2] = String(command[2]?.length);
     this.log.push(words.join(' '));
+    if (name === 'HGET') return bulk(undefined);
+    if (name === 'MEMORY' && this.refusesProbes) return '-NOPERM not you\r\n';
     if (name === 'TTL') return ':1\r\n';
     if (name === 'GET') return bulk(this.store.get(key));
     if (name === 'SET') this.store.set(key, command[2] as Buffer);

@@ -81,6 +81,32 @@ it.each<[string, string, object[]]>([
   ['joined files', 'time,key\n1,a\n9,a\n\uFEFFtime,key\n5,a\n', [{ time: 1 }, { time: 5 }, { time: 9 }]],
   ['a time without separators', 'time,key\n20010909014640,a', [{ time: 1e9 }]],
   ['a date beside a duration', 'date,url,time_ms\n1970-01-01T00:00:09Z,/a,300', [{ time: 9 }]],
+  ['ids that repeat beside a path', 'id,path\n1,/a\n2,/b\n1,/a', [{ keys: ['1'] }, { keys: ['2'] }, { keys: ['1'] }]],
+  ['ids beside one path', 'id,path\nu:1,/a\nu:2,/a', [{ keys: ['u:1'] }, { keys: ['u:2'] }]],
+  ['request ids beside paths', 'id,path\nf,/a\nc,/b\ne,/a', [{ keys: ['/a'] }, { keys: ['/b'] }, { keys: ['/a'] }]],
+  [
+    'long times to live as exptime',
+    'time,key,exptime\n1700000000,a,31536000\n1700000000,a,1576800000\n1700000000,a,1699999999',
+    [{ ttl: 31_536_000 }, { ttl: 1_576_800_000 }, { ttl: Number.MIN_VALUE }],
+  ],
+  ['recordings that each start at 0', 'time,key\n0,a\n9,a\n0.5,a\n5,a', [2, 3, 4, 5].map((line) => ({ line }))],
+  [
+    'overlapping recordings with Unix times',
+    'time,key\n1700000000,a\n1700000009,a\n1700000000.5,a',
+    [2, 4, 3].map((line) => ({ line })),
+  ],
+  ['nanoseconds that look like a date', 'time_ns,key\n20010909014640,a', [{ time: 20_010.90901464 }]],
+  ['a Unix time beside a date', 'time,date,key\n1700000000.5,2023-11-14 22:13,a', [{ time: 1_700_000_000.5 }]],
+  [
+    'a clock beside a date',
+    'time,date,key\n0.5,2030-01-01 10:00,a\n2,2030-01-01 10:00,a\n7,2030-01-01 10:00,a',
+    [{ time: 0.5 }, { time: 2 }, { time: 7 }],
+  ],
+  [
+    "a log's columns with other contents",
+    'key,time_local,epoch,http_method,op_count,body_bytes_sent\na,Monday,7,rpc,1.5,2 kB',
+    [{ time: 7, action: 'get', size: ANY_SIZE }],
+  ],
   ['a small step back', 'time,key\n1,a\n2,a\n1.9,a', [{ line: 2 }, { line: 3 }, { line: 4 }]],
 ])('reads %s', async (_, text, requests) => {
   expect(await readTrace(text)).toMatchObject({ requests, failure: undefined });
@@ -89,11 +115,27 @@ it.each<[string, string, object[]]>([
 it.each([
   ['time,key,exptime\n1,a,1700000060', 'look like Unix times'],
   ['time,key\n46085.41667,a', "a spreadsheet's date"],
+  ['id,path\n1,/a\n1,/b', "'id' was taken as the key: if that is wrong, give --columns key=path"],
+  ['time,key,exptime\n1700000000,a,31536000', '--columns exptime=exptime'],
+  ['key,body_bytes_sent\na,2 kB', "since '2 kB' is no size"],
+  ['time,key\n0,a\n9,a\n0,a\n5,a', '--order time'],
+  ['time,key\n0,a\n1700000000,a', 'leaps by over a year at line 3'],
   ['key,size\n1.23457E+15,1', 'rounded keys'],
   ['key,key_size,size_kb\na,1,1', "'size_kb' was not used"],
   ['key,TTL (min)\na,1', "'TTL (min)' was not used"],
 ])('%j is ambiguous: %s', async (text, warning) => {
   expect((await readTrace(text)).warnings).toEqual([expect.stringContaining(warning)]);
+});
+
+it.each<[object, string, object]>([
+  [{ key: 'id' }, 'id,path\n1,/a', { keys: ['1'] }],
+  [{ key: 'Who', time: 'at (ms)' }, 'at (ms),who\n1500,a', { keys: ['a'], time: 1.5 }],
+  [{ operation: '', count: '' }, 'key,http_method,op_count\na,POST,2', { action: 'get' }],
+  [{ ttl: 'expiry' }, 'time,key,expiry\n1700000000,a,1700000060', { ttl: 1_700_000_060 }],
+  [{ exptime: 'exptime' }, 'time,key,exptime\n1700000000,a,31536000', { ttl: Number.MIN_VALUE }],
+])('takes the columns %j as told, without a warning', async (named, text, request) => {
+  const read = await readTrace(text, undefined, false, { named, hasOwnSizes: false });
+  expect(read).toMatchObject({ requests: [request], warnings: [] });
 });
 
 it('requests of one whole second are spread over it', async () => {

@@ -59,6 +59,12 @@ it.each([
   ['touch k 60', 1, 'EXPIRE k 60'],
   ['CACHE.SET k v LEASE 7 PX 500', 2, 'SET k v PX 250'],
   ['CACHE.SET k v TAGS ex 5 lease', 2, 'CACHE.SET k v TAGS ex 5 lease'],
+  ['msetex 2 ex 5 b ex nx ex 60', 10, 'msetex 2 ex 5 b ex nx PX 6000'],
+  ['increx k byint 2 pxat 1003000 enx', 1, 'increx k byint 2 PX 2500 enx'],
+  ['set k v ifeq ex ex 60', 10, 'set k v ifeq ex PX 6000'],
+  ['hsetex k fnx ex 60 fields 1 ex 5', 10, 'hsetex k fnx PX 6000 fields 1 ex 5'],
+  ['restore k 1003000 v absttl replace', 2, 'restore k 1250 v replace'],
+  ['restore k 0 v', 2, 'restore k 0 v'],
   ['hgetex k fields 2 ex 60', 2, 'hgetex k fields 2 ex 60'],
 ])('sends %j at speed %d as %j', async (command, speed, sent) => {
   expect((await readTrace(lineOf(command), speed)).requests[0]?.words?.join(' ')).toBe(sent);
@@ -98,6 +104,14 @@ it.each([
 ])('among 200 reads, %j warns: %s', async (commands, warning) => {
   const { warnings } = await readTrace([...Array(200).fill('get a'), ...commands].map(lineOf).join(''));
   expect(warnings).toEqual(warning === undefined ? [] : [expect.stringContaining(warning)]);
+});
+
+it.each([
+  [['1.50006', '1.990006', '1.1000006'], [expect.stringContaining('number of digits')]],
+  [['1.005000', '1.099000', '1.098000'], []],
+  [['1.5', '1.75', '2.125'], []],
+])('warns only of microseconds without their zeros: %j', async (times, warnings) => {
+  expect(await readTrace(times.map((time) => `${time} [0 c] "get" "a"\n`).join(''))).toMatchObject({ warnings });
 });
 
 it('merges the recordings of several nodes, or says why it cannot', async () => {
