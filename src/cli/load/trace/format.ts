@@ -106,7 +106,12 @@ function csvFormat(
   choices: ColumnChoices,
 ): CsvFormat {
   const rowsOf = (): string[][] => {
-    const rows = lines.map((line) => tryCells(line, separator));
+    const sizedKey = names.map(plainName).indexOf('keysize') - 1;
+    const rows = lines.map((line) => {
+      const cells = tryCells(line, separator);
+      const isSplit = sizedKey >= 0 && !isEmptyRow(cells.slice(names.length));
+      return isSplit ? joinKey(cells, sizedKey, names.length, separator) : cells;
+    });
     // A malformed row is reported when its turn comes.
     const whole = rows.filter(({ length }) => length === names.length);
     return whole.length === 0 ? rows.slice(0, 1) : whole;

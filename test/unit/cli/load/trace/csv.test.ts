@@ -71,6 +71,7 @@ it.each<[string, string, object[]]>([
     '0,a,b,3,20,1,get,0\n0,,c,,3,9,1,get,0',
     [{ keys: ['a,b'] }, { keys: [',c,'], size: 9 }],
   ],
+  ['a count after a key with a comma', 'key,key_size,op,op_count\na,b,3,get,2', [{ keys: ['a,b'] }, { keys: ['a,b'] }]],
   ['HEAD in an access log', 'url,method\n/a,HEAD\n/b,GET', [{ keys: ['/b'] }]],
   ['a row number beside a path', 'id,path\n1,/a', [{ keys: ['/a'] }]],
   ['an expiry as a Unix time', 'time,key,exptime\n1700000000,a,1700000060\n1700000000,a,9', [{ ttl: 60 }, { ttl: 9 }]],
