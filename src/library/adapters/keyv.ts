@@ -24,7 +24,10 @@ interface Written {
 /** About 140,000 years. A longer time means for ever. */
 const TTL_MAX_MS = 2 ** 52;
 const BATCH = 500;
-/** A new key is leased during its `set`, as is any key that release 0.4.0 sets. A read pauses for these times before it calls that a miss. */
+/**
+ * A new key is leased during its `set`, as is any key that release 0.4.0 sets. A read pauses for these times before it
+ * calls that a miss.
+ */
 const LEASED_PAUSES_MS = [0, 1, 4, 15, 30, 50, 100, 100, 200];
 
 /** If the server is unavailable, a read is a miss, a write returns false, and a removal rejects. */

@@ -8,6 +8,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
+import { STORING_SCRIPT } from '../../base/leases.js';
 import type { Write, WriteOutcome } from '../embed/cache-backend.js';
 import { isMistake, replyOf } from '../embed/cache-errors.js';
 import type { Send } from '../embed/cache-reads.js';
@@ -54,7 +55,7 @@ redis.call(unpack(words))
 return {name, issued, redis.call('PTTL', key)}`;
 
 /** While later tickets are out, the value keeps the tags that their writes depend on. */
-const USE_TICKET = `${READ_ENTRY}
+const USE_TICKET = `${STORING_SCRIPT}${READ_ENTRY}
 if not entry then return 'removed' end
 local own, ticket = ARGV[1]:match('(%S+) (%d+)')
 if own ~= name or tonumber(ticket) <= used then return 'overtaken' end

@@ -56,7 +56,7 @@ describe.each([false, true])('get, set and delete (local: %s)', (local) => {
       () => cache.set('k', undefined),
       () => cache.set('k', 1n),
       () => {
-        server().faults.failNext('OOM command not allowed', { command: 'eval' });
+        server().faults.failNext('OOM command not allowed', { command: 'cache.set' });
         return cache.set('k', 'new');
       },
       () => cache.set('k', 'new', { tags: ['x'.repeat(1001)] }).catch(() => false),
@@ -70,7 +70,7 @@ describe.each([false, true])('get, set and delete (local: %s)', (local) => {
   it('do not resolve while other caches can read the old value', async () => {
     const cache = cacheWith({ local, invalidationTimeout: 300 });
     await cache.set('k', 'old');
-    for (const command of ['eval', 'unlink']) server().faults.failNext('READONLY no', { command, times: 1000 });
+    for (const command of ['cache.set', 'unlink']) server().faults.failNext('READONLY no', { command, times: 1000 });
     await expect(cache.set('k', 'new')).rejects.toThrow('the invalidation has failed');
   });
 });

@@ -15,10 +15,10 @@ const IN_FLIGHT_MAX = 16_384;
 const IN_FLIGHT_BYTES_MAX = 64 * 1024 ** 2;
 /** A warm-up by requests is not paced, so it would fill the deep pipelines of an open loop. */
 const WARMUP_IN_FLIGHT_MAX = 256;
-
-/** A part of the trace: the warm-up by requests, or the run. */
+/** No replay waits this long for a time that cannot be right. */
 const STALL_SECONDS = 3600;
 
+/** A part of the trace: the warm-up by requests, or the run. */
 export interface Stage {
   /** The requests that are due in this period are measured, and none starts after it. */
   readonly from: number;
