@@ -16,6 +16,7 @@ it.each([
   { release: '261ea48', named: ['backup-groups-tags'], cases: 1 },
   { release: '94c1aa7', named: [], cases: 15 },
   { release: 'ea0463a', named: [], cases: 4 },
+  { release: '0173e17', named: [], cases: 5 },
 ])('$release $named', { timeout: CHECK_MS }, async ({ release, named, cases }) => {
   const { code, said } = await runCheck(new URL(`./stored/${release}/check.mjs`, import.meta.url), named, CODE_CACHE);
   expect({ code, whole: said.match(/: whole\b/g)?.length }, said).toEqual({ code: 0, whole: cases });
