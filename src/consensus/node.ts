@@ -363,6 +363,7 @@ export class ConsensusNode implements ThreadControl {
       reported.missing !== this.#missing ||
       reported.outlook !== this.#duties.outlook ||
       reported.level !== applier.level ||
+      reported.memberWithPlainHashes !== this.#transport.memberWithPlainHashes ||
       reported.snapshots.isDiskFull !== (compaction?.isDiskFull ?? false)
     );
   }

@@ -49,6 +49,7 @@ export function statusOf(
     pendingBytes: driver.pending.bytes,
     elections: driver.elections,
     hasReadLease: driver.readLease.isHeld,
+    memberWithPlainHashes: transport.memberWithPlainHashes,
     // A voter that is being demoted is still a member.
     peers: [...voters, ...learners, ...learnersNext].map((id) => {
       const peer = raft.peers.find((one) => one.id === id);

@@ -8,6 +8,7 @@ import { expireFields } from "./expiry/fields";
 import { freeDeadKeys } from "./keyspace/flush";
 import { compactNodes, compactOne, hasGaps } from "./memory/compact";
 import { pagesInExcess } from "./memory/grant";
+import { releaseIdle } from "./memory/slab";
 import { indexSome } from "./search/indexer";
 import { SAVING } from "./snapshot/copy-on-write";
 import { state } from "./state";
@@ -42,6 +43,8 @@ function shrink(): bool {
   }
   // Victims leave gaps in many slabs faster than one compaction a step closes them.
   if (hasGaps(GAPS_SHARE) && compactOne()) return true;
+  // Plain values leave gaps and empty slabs when they are compressed. After a load, those may be all that is too much.
+  if (state().compressedValues != 0 && (compactOne() || releaseIdle())) return true;
   let victims: u32 = 0;
   while (victims < VICTIMS_PER_STEP && overTarget() && state().garbageNodes == 0) {
     const victim = state().replicated != 0 ? 0 : pickVictim();

@@ -332,6 +332,8 @@ export class State {
   compressedFields: u32;
   savedBytes: i64;
   lastCompressedId: u64;
+  /** The part of `savedBytes` that is in hashes. */
+  savedHashBytes: i64;
   /** compression/copies.ts: the table or 0, the hand of its CLOCK, the newest copy, and all with their pages. */
   copyTable: usize;
   copyHand: u32;
@@ -342,6 +344,9 @@ export class State {
   mayCompress: bool;
   isCompressing: bool;
   compressesEveryPool: bool;
+  /** No more hashes are to be compressed: as the host has asked, and as the shard has noticed. */
+  wantsPlainHashes: bool;
+  keepsHashesPlain: bool;
   /** The part of `snapshotPages` that lets writes go on until the strings that wait are compressed. */
   backlogPages: u32;
   /** `plainBytes` at its start; `usedBytes` after the last run, and when nothing was last left to compress. */

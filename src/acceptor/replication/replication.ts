@@ -6,7 +6,7 @@
 
 import { type Command, commandByName } from '../../config/commands/table.js';
 import { TOO_SMALL } from '../../config/commands/texts/memory.js';
-import { longestString } from '../../config/index.js';
+import { evictsAnywhere, longestString } from '../../config/index.js';
 import type { LaneMemory } from '../../rings/lane-memory.js';
 import type { TailAppender } from '../../rings/log-tail.js';
 import type {
@@ -346,6 +346,18 @@ export class Replication {
     this.#results.delete(number);
   }
 
+  #noteCompression({ role, memberWithPlainHashes: node }: ConsensusStatus): void {
+    const begins = this.evictor.keepHashesPlain(role === 'leader' && node !== undefined);
+    const { current } = this.#options.server.config;
+    if (!begins || node === undefined || !current.maxmemoryCompression || !evictsAnywhere(current)) return;
+    this.#options.log({
+      type: 'log',
+      level: 'notice',
+      message: 'a member cannot compress hashes, so the cache keeps only as many as fit in plain form',
+      fields: { node, action: 'upgrade that node' },
+    });
+  }
+
   #noteLog(isBroken: boolean): void {
     const { gate } = this.#options.server;
     if (gate.isBroken !== isBroken) gate.set({ isBroken });
@@ -432,6 +444,7 @@ export class Replication {
         this.#noteLog(message.logError !== '');
         this.availability.take(message);
         this.admission.noteMembers(message);
+        this.#noteCompression(message);
         this.sharedReads.noteRole();
         break;
       case 'recovered':

@@ -39,7 +39,7 @@ export interface Hello {
   readonly guest?: string | undefined;
   /** The sender takes an urgent connection, PROGRESS frames, and snapshot chunks ahead of its disk. Earlier releases do not. */
   readonly streams?: true;
-  /** It gives and checks forwarding leases. */
+  /** It gives and checks forwarding leases. The same releases, from 0.4.0 on, compress hashes. */
   readonly withdraws?: true;
   /** The sender's cluster-tick. Earlier releases do not tell it. */
   readonly tickMs?: number;

@@ -54,6 +54,7 @@ export class Peers implements Transport {
   #members: ReadonlyMap<NodeId, string> = new Map();
   #isClosed = false;
   hasFasterPeer = false;
+  memberWithPlainHashes: NodeId | undefined;
   readonly counters: Counters = { malformed: 0, refused: 0, dropped: 0 };
 
   constructor(options: PeersOptions, events: TransportEvents) {
@@ -138,7 +139,7 @@ export class Peers implements Transport {
   setPeers(peers: readonly Peer[]): void {
     const others = peers.filter(({ id }) => id !== this.#options.own.from);
     this.#members = new Map(others.map(({ id, address }) => [id, address]));
-    this.#compareTicks();
+    this.#compareMembers();
     this.#options.hasGuests = peers.some(({ address }) => guestGroupOf(address) !== undefined);
     for (const id of new Set([...this.#outgoing.keys(), ...this.#members.keys()])) this.#review(id);
   }
@@ -283,7 +284,13 @@ export class Peers implements Transport {
 
   #noteHello(hello: Hello): void {
     this.#hellos.set(hello.from, hello);
+    this.#compareMembers();
+  }
+
+  #compareMembers(): void {
     this.#compareTicks();
+    const isEarlier = (id: NodeId): boolean => this.#hellos.has(id) && this.#hellos.get(id)?.withdraws !== true;
+    this.memberWithPlainHashes = [...this.#members.keys()].find(isEarlier);
   }
 
   #compareTicks(): void {

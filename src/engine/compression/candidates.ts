@@ -48,8 +48,12 @@ export function isWorthTrying(length: u32): bool {
 }
 
 export function isCandidate(item: usize): bool {
-  if (isHashTrie(item) ? !hasUntriedValues(asTrie(dictOf(item))) : !isLongString(item)) return false;
+  if (!(isHashTrie(item) ? isUntriedHash(item) : isLongString(item))) return false;
   return databaseRoot(item).use == USE_LIVE && allowsCompression(poolOf(item));
+}
+
+function isUntriedHash(item: usize): bool {
+  return !state().keepsHashesPlain && hasUntriedValues(asTrie(dictOf(item)));
 }
 
 function isLongString(item: usize): bool {

@@ -53,6 +53,7 @@ function isNearLimit(): bool {
 
 export function startCompression(): void {
   const s = state();
+  followHashRule();
   if (s.isCompressing || !s.mayCompress) return;
   s.isCompressing = true;
   s.plainBytesAtStart = plainBytes();
@@ -71,7 +72,11 @@ function stop(): void {
  * lasts until all are done, so a limit that was lowered costs neither keys that fit nor one long pause.
  */
 export function overdrawForBacklog(size: u32): void {
-  const pages = pagesBeyondLimits() + size / PAGE + SLAB_PAGES;
+  lendToBacklog(pagesBeyondLimits() + size / PAGE + SLAB_PAGES);
+}
+
+/** Raises the limits until no value waits to be compressed. */
+export function lendToBacklog(pages: u32): void {
   state().backlogPages += pages;
   raiseLimits(pages);
 }
@@ -88,11 +93,24 @@ function noteDone(): void {
   if (s.backlogPages != 0) repayBacklog();
 }
 
+/** For a leader with a member that cannot compress hashes. It may be called without the shard's lock. */
+export function keepHashesPlain(on: bool): void {
+  state().wantsPlainHashes = on;
+}
+
+function followHashRule(): void {
+  const s = state();
+  if (s.keepsHashesPlain == s.wantsPlainHashes) return;
+  s.keepsHashesPlain = !s.keepsHashesPlain;
+  if (!s.keepsHashesPlain) beginSweep();
+}
+
 /** Starts or stops compression. Returns whether it may run now. */
 function isDue(): bool {
   const s = state();
   // A unit may be rolled back, and its journal refers to blobs.
   if (!s.mayCompress || s.unitPages != 0 || s.journaling != 0) return false;
+  followHashRule();
   // Each start costs a sweep, so it stops only when much has gone.
   if (s.isCompressing && plainBytes() < s.plainBytesAtStart / 2) stop();
   if (!s.isCompressing && isNearLimit()) startCompression();
@@ -126,7 +144,7 @@ function keepPace(): void {
 
 /** Call before `added` bytes are put into a hash that is being loaded. In plain form, it may exceed the whole limit. */
 export function compressDraft(draft: Trie, added: u32): void {
-  if (draft.untried / PAGE <= sharePages() / BACKLOG_SHARE || !isDue()) return;
+  if (draft.untried / PAGE <= sharePages() / BACKLOG_SHARE || !isDue() || state().keepsHashesPlain) return;
   for (let left = <i64>min(<u64>added * HEADROOM_SHARE, BACKLOG_WORK); left > 0 && hasUntriedValues(draft); ) {
     const entry = findUntried(draft);
     left -= entry == 0 || isValueShared(draft, entry) ? workOfSearch(draft) : compressAtOnce(draft, entry);

@@ -91,14 +91,20 @@ export function countCompressedField(value: usize, sign: i32): void {
   s.compressedValues += sign;
   s.compressedFields += sign;
   s.savedBytes += sign * bytesSavedBy(value);
+  s.savedHashBytes += sign * bytesSavedBy(value);
   noteRunSize(plainLength(value));
 }
 
-/** This and the next may be read without the shard's lock. */
+/** This and the next two may be read without the shard's lock. */
 export function compressedValues(): u32 {
   return state().compressedValues;
 }
 
 export function savedBytes(): f64 {
   return <f64>max<i64>(0, state().savedBytes);
+}
+
+/** 0 during a snapshot: it keeps the values of evicted keys, so no eviction would lower the number. */
+export function savedHashBytes(): f64 {
+  return state().snapshotNumber != 0 ? 0 : <f64>max<i64>(0, state().savedHashBytes);
 }

@@ -23,7 +23,7 @@ import { state } from "../state";
 import { count } from "../stats";
 import { weightOfOwnTags } from "../tags/tag-set";
 import { freeNodes } from "../value/nodes";
-import { weightOfItem } from "../value/value";
+import { expandedWeight, isHashTrie, weightOfItem } from "../value/value";
 import { array, bulk, integer } from "../wire/resp";
 import { isJournaling } from "../unit/records";
 import { canEvict, pickPool, pickVictimIn } from "./policy";
@@ -83,7 +83,9 @@ export function victimsCommand(): void {
 }
 
 function bytesFreedBy(item: usize): u32 {
-  return weightOfItem(item) + weightOfOwnTags(item) + weightInIndexes(item);
+  // The leader then counts hashes at their plain size.
+  const weight = state().keepsHashesPlain && isHashTrie(item) ? expandedWeight(item) : weightOfItem(item);
+  return weight + weightOfOwnTags(item) + weightInIndexes(item);
 }
 
 @inline

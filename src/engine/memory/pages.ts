@@ -114,6 +114,12 @@ export function pagesBeyondLimits(): u32 {
   return max(pagesOverLimit(), heap - min(heap, mostPages()));
 }
 
+/** The free pages within the heap. */
+export function gapPages(): u32 {
+  const heap = state().topPage - FIRST_PAGE;
+  return heap - min(heap, state().usedPages);
+}
+
 /** Where a run begins for which the heap grows: at the free run that ends the heap, if there is one. */
 function tailPage(): u32 {
   const top = state().topPage;

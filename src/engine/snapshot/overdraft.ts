@@ -1,14 +1,21 @@
 /**
  * Loading may exceed the memory limit a little when nothing can be evicted. The same data takes slightly more or less
  * space under another hash key or order of insertion, and a full server must be able to load its own file.
+ *
+ * A shard that compresses exceeds the limit before it evicts. Its values arrive in plain form, and so need more memory
+ * than they keep.
  */
 import { command } from "../command/context";
-import { setCompressesEveryPool } from "../compression/schedule";
+import { hasWork } from "../compression/candidates";
+import { lendToBacklog, setCompressesEveryPool } from "../compression/schedule";
 import { savedBytes } from "../compression/value";
 import { makeSpace } from "../eviction/reclaim";
 import { LOAD } from "../generated/commands";
 import { PAGE } from "../layout/memory";
 import { sharePages } from "../memory/grant";
+import { canAllocate } from "../memory/heap";
+import { marginPages } from "../memory/margin";
+import { gapPages } from "../memory/pages";
 import { SLAB_PAGES } from "../memory/slab";
 import { state } from "../state";
 import { raiseLimits } from "./allowance";
@@ -20,22 +27,41 @@ const OVERDRAFT_SHARE: u32 = 16;
 /** `makeSpace` for loading. */
 export function makeLoadSpace(size: u32): bool {
   const s = state();
+  if (s.isCompressing && s.compressedValues != 0 && s.replicated == 0 && command == LOAD) overdrawEarly(size);
   while (!makeSpace(size)) {
     // Another shard compresses only once it runs out itself, so one that has begun may borrow what it has saved.
     const borrowed: u32 = s.compressesEveryPool && s.sharesBudget ? min(<u32>(savedBytes() / PAGE), sharePages()) : 0;
-    if (s.overdraftPages >= OVERDRAFT_PAGES + s.usedPages / OVERDRAFT_SHARE + borrowed) {
+    if (s.overdraftPages >= allowedPages() + borrowed) {
       if (command == LOAD && setCompressesEveryPool(true)) continue;
       return false;
     }
-    s.overdraftPages += SLAB_PAGES;
-    raiseLimits(SLAB_PAGES);
+    overdraw();
   }
   return true;
 }
 
-/** Restores the limits. A shard above them then refuses writes that need memory. */
+function allowedPages(): u32 {
+  return OVERDRAFT_PAGES + state().usedPages / OVERDRAFT_SHARE;
+}
+
+function overdraw(): void {
+  state().overdraftPages += SLAB_PAGES;
+  raiseLimits(SLAB_PAGES);
+}
+
+function overdrawEarly(size: u32): void {
+  const s = state();
+  // It does not wait until this shard runs out, because others would evict for a shared budget before that.
+  while (s.overdraftPages < allowedPages()) overdraw();
+  // Plain values leave free runs that are too short for a slab, and the limit bounds the heap's length too.
+  while (s.overdraftPages < allowedPages() + min(gapPages(), marginPages()) && !canAllocate(size)) overdraw();
+}
+
+/** Restores the limits, once the last values are compressed. A shard above them then evicts, or refuses writes. */
 export function endOverdraft(): void {
-  raiseLimits(-state().overdraftPages);
+  const pages = state().overdraftPages;
   state().overdraftPages = 0;
+  raiseLimits(-pages);
   setCompressesEveryPool(false);
+  if (state().isCompressing && hasWork()) lendToBacklog(pages);
 }

@@ -116,6 +116,8 @@ export interface ConsensusStatus {
   readonly elections: number;
   readonly hasReadLease: boolean;
   readonly peers: readonly PeerStatus[];
+  /** A member whose release cannot compress hashes, if one is known. */
+  readonly memberWithPlainHashes?: string | undefined;
   /** Of the leaderless database, if there is one. */
   readonly paxos?: PaxosStatus | undefined;
 }

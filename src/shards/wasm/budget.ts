@@ -23,6 +23,9 @@ export interface BudgetExports {
   compressedValues(): number;
   savedBytes(): number;
   plainCopyBytes(): number;
+  /** Without ownership: stops or resumes the compression of hashes; how much shorter the compressed ones are. */
+  keepHashesPlain(on: boolean): void;
+  savedHashBytes(): number;
   /** Without ownership: see engine/compression/serving.ts. */
   setBehind(isBehind: boolean): void;
 }

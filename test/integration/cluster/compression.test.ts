@@ -1,10 +1,13 @@
 /** A cache that holds more than its limit, because it is compressed, keeps its keys wherever they go. */
+import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../../support/cluster/cluster.js';
+import type { ClusterNode } from '../../support/cluster/node.js';
 import { Groups } from '../../support/groups.js';
 import type { RawClient } from '../../support/raw-client.js';
 import { runTool, useSavingServers } from '../../support/saving-servers.js';
 import { textOf } from '../../support/texts.js';
+import { waitFor } from '../../support/wait.js';
 
 const MIB = 1024 ** 2;
 const LIMIT = 16 * MIB;
@@ -14,6 +17,8 @@ const SIZES = [2000, 9000, 30_000, 150_000];
 const KEYS = Math.floor((2.5 * LIMIT * SIZES.length) / SIZES.reduce((sum, size) => sum + size));
 const valueAt = (key: number) => textOf(key, SIZES[key % SIZES.length] as number);
 const isHash = (key: number) => key % 3 === 1;
+
+const EARLIER_HELLO = fileURLToPath(new URL('../../support/cluster/earlier-hello.cjs', import.meta.url));
 
 const { start, newDirectory } = useSavingServers();
 
@@ -44,7 +49,7 @@ async function expectWithinLimit(client: RawClient, limit = LIMIT, peak = 1.25 *
 it('at followers, after a fail-over, and after a replay of the log or a snapshot', async () => {
   const cluster = await Cluster.start(3, CACHE, false);
   onTestFinished(() => cluster.end());
-  const open = async (node: Cluster['nodes'][number]) => {
+  const open = async (node: ClusterNode) => {
     const client = await node.open();
     onTestFinished(() => client.close());
     return client;
@@ -64,6 +69,53 @@ it('at followers, after a fail-over, and after a replay of the log or a snapshot
   for (const node of cluster.nodes) await node.kill();
   await cluster.begin();
   for (const node of cluster.nodes) await expectWithinLimit(await open(node));
+});
+
+it('a leader keeps only the hashes that fit a member without compression, also while that is away', async () => {
+  const cluster = await Cluster.start(3, CACHE, false);
+  onTestFinished(() => cluster.end());
+  const open = async (node: ClusterNode) => {
+    const client = await node.open();
+    onTestFinished(() => client.close());
+    return client;
+  };
+  const leader = await cluster.leader();
+  const member = cluster.nodes.find((node) => node !== leader) as ClusterNode;
+  const client = await open(leader);
+  const size = 20_000;
+  const count = Math.floor((2.5 * LIMIT) / size);
+  const write = async () => {
+    for (let key = 0; key < count; key++)
+      expect(await client.call('HSET', key, 'data', textOf(key, size))).toBeTypeOf('number');
+  };
+  const plainBytes = async () => Number(await client.call('DBSIZE')) * size;
+  const restart = async (isEarlier: boolean) => {
+    await member.kill();
+    member.env = isEarlier ? { NODE_OPTIONS: `--require ${JSON.stringify(EARLIER_HELLO)}` } : {};
+    member.override({ 'maxmemory-compression': isEarlier ? 'no' : 'yes' });
+    member.start();
+    await member.ready();
+    await cluster.settle();
+  };
+  await write();
+  expect(await plainBytes()).toBe(count * size);
+
+  await restart(true);
+  await waitFor(async () => (await plainBytes()) < LIMIT);
+  expect(await plainBytes()).toBeGreaterThan(0.75 * LIMIT);
+  expect(leader.output).toContain('a member cannot compress hashes');
+  expect(await (await open(member)).call('SET', 'key', 'value')).toBe('OK');
+
+  await member.kill();
+  const compressions = await info(client, 'total_compressions');
+  await write();
+  await waitFor(async () => (await plainBytes()) < LIMIT);
+  expect(await info(client, 'total_compressions')).toBe(compressions);
+
+  await restart(false);
+  await waitFor(async () => (await info(client, 'compressed_values')) >= Number(await client.call('DBSIZE')) - 1);
+  await write();
+  expect(await plainBytes()).toBeGreaterThanOrEqual(count * size);
 });
 
 it('after a restart from a snapshot, also one that has forgotten the policy, and after a restore', async () => {

@@ -11,6 +11,9 @@
  *
  * There are three limits: the budget of all shards together, each shard's capacity, and a database's own. The last
  * affects only that database's keys and writers (acceptor/shards/database-limits.ts).
+ *
+ * Every member must fit what the leader keeps. So while one cannot compress hashes, the leader compresses no more of
+ * them, and counts those that are compressed already at their plain size.
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -87,6 +90,7 @@ export class Evictor {
   readonly #gaps = new HeapGaps();
   #isStopped = false;
   #stopsIndexing = false;
+  #keepsHashesPlain = false;
   readonly #patience: Patience;
   /** By database, for those that have had a limit since the options last changed. */
   readonly #patienceIn = new Map<number, Patience>();
@@ -125,8 +129,17 @@ export class Evictor {
   stop(): void {
     this.#isStopped = true;
     this.#limitIndexing(false, 0);
+    this.keepHashesPlain(false);
     for (const end of this.#unlisten) end();
     this.#releaseDatabases();
+  }
+
+  /** Call with whether this node leads a member that cannot compress hashes. Returns whether that begins now. */
+  keepHashesPlain(on: boolean): boolean {
+    const wasOn = this.#keepsHashesPlain;
+    this.#keepsHashesPlain = on && !this.#isStopped;
+    for (const { engine } of this.#options.ports) engine.exports.keepHashesPlain(this.#keepsHashesPlain);
+    return this.#keepsHashesPlain && !wasOn;
   }
 
   #releaseDatabases(): void {
@@ -163,6 +176,7 @@ export class Evictor {
     let total = 0;
     let live = 0;
     let snapshots = 0;
+    let savedInHashes = 0;
     let isFull = false;
     let shardExcess = 0;
     for (const port of ports) {
@@ -170,6 +184,7 @@ export class Evictor {
       total += dataBytes(port);
       live += exports.liveBytes();
       snapshots += exports.snapshotBytes() >>> 0;
+      if (this.#keepsHashesPlain) savedInHashes += exports.savedHashBytes();
       const excess = this.#checkShard(port);
       if (excess === 'full') isFull = true;
       else shardExcess = Math.max(shardExcess, excess);
@@ -178,7 +193,7 @@ export class Evictor {
     this.#hadUnanswered = lane.unanswered !== 0;
     const mayStart = this.#evicts && this.#exhausted.size < ports.length && leads();
     const overshoot = overshootOf(budget);
-    const target = budget - (mayStart ? this.#gaps.toFree(ports, budget, overshoot / 2) : 0);
+    const target = budget - (mayStart ? this.#gaps.toFree(ports, budget, overshoot / 2) + savedInHashes : 0);
     // Bytes that a database must evict for its own limit are subtracted, so that other databases lose no keys for them.
     const over = total - this.#checkDatabases() - target;
     if (mayStart && over > 0) this.#spread(over + this.#spareOf(budget));

@@ -1,14 +1,16 @@
 /** Encodes the elements of a hash or set (value-writer.ts). */
-import { Span, span, spanLength } from "../../base/span";
-import { expandUncounted } from "../../compression/value";
+import { moveBytes } from "../../base/bytes";
+import { spanLength } from "../../base/span";
+import { expandUncounted, plainLength } from "../../compression/value";
 import { advance, cursorEntry, seek } from "../../dict/cursor";
 import { compressedValue, entryExpires, entryExpiry, entryName, entryValue, NEVER, valueLength } from "../../dict/entry";
 import { Dict } from "../../dict/header";
 import { TYPE_HASH } from "../../keyspace/item";
+import { COMPRESSED_BYTES, COMPRESSED_HEADER } from "../../layout/compression";
 import { RDB_PLAIN, RDB_WRITER } from "../../layout/memory";
 import { RDB_HASH_EXPIRING } from "../../layout/rdb";
-import { beginElementHash } from "./digest";
-import { writeLongLength } from "./write";
+import { beginElementHash, mixBytes } from "./digest";
+import { writeLongLength, writeLzfHead } from "./write";
 import { endElement, SURVEYED_PER_STEP, ValueWriter, writePiece, WRITER_PIECE, WRITTEN_PER_STEP } from "./writer";
 
 /** One step of the survey. Returns true when it is complete. */
@@ -49,7 +51,7 @@ export function writeDictElements(writer: ValueWriter, to: usize): usize {
     const entry = cursorEntry(cursor);
     if (entryExpiry(entry) > writer.time) {
       if (!writer.isInValue && writer.offset == 0) to = beginElement(writer, to, entry);
-      to = writePiece(writer, to, writer.isInValue ? valueFor(writer, entry) : entryName(entry));
+      to = writer.isInValue ? writeValuePiece(writer, to, entry) : writePiece(writer, to, entryName(entry));
       if (writer.offset != 0) continue;
       writer.isInValue = !writer.isInValue && dict.type == TYPE_HASH;
       if (writer.isInValue) continue;
@@ -61,12 +63,24 @@ export function writeDictElements(writer: ValueWriter, to: usize): usize {
   return to;
 }
 
-/** Plain copies need the shard's lock, so the snapshot thread expands a value into an area of its own. */
-function valueFor(writer: ValueWriter, entry: usize): Span {
+/**
+ * A snapshot gets a compressed value's LZF as it is. Other writers get plain bytes, because their output must be the same
+ * on every replica.
+ */
+function writeValuePiece(writer: ValueWriter, to: usize, entry: usize): usize {
   const value = compressedValue(entry);
-  if (value == 0 || changetype<usize>(writer) != RDB_WRITER) return entryValue(entry);
-  if (writer.offset == 0) expandUncounted(value, RDB_PLAIN);
-  return span(RDB_PLAIN, valueLength(entry));
+  if (value == 0 || changetype<usize>(writer) != RDB_WRITER) return writePiece(writer, to, entryValue(entry));
+  const bytes = load<u32>(value, COMPRESSED_BYTES);
+  if (writer.offset == 0) {
+    // The digest needs the plain bytes. A plain copy would need the shard's lock.
+    expandUncounted(value, RDB_PLAIN);
+    writer.hash = mixBytes(writer.hash, RDB_PLAIN, plainLength(value));
+    to = writeLzfHead(to, bytes, plainLength(value));
+  }
+  const size = min(bytes - writer.offset, WRITER_PIECE);
+  moveBytes(to, value + COMPRESSED_HEADER + writer.offset, size);
+  writer.offset = writer.offset + size == bytes ? 0 : writer.offset + size;
+  return to + size;
 }
 
 function beginElement(writer: ValueWriter, to: usize, entry: usize): usize {

@@ -71,10 +71,15 @@ function writeCompressed(to: usize, data: usize, length: u32): usize {
   return bytes == 0 ? 0 : writeLzf(to, to + head, bytes, length);
 }
 
+/** Writes what precedes the `bytes` of LZF of a string of `length` bytes. */
+export function writeLzfHead(to: usize, bytes: u32, length: u32): usize {
+  store<u8>(to, RDB_LZF);
+  return writeLength(writeLength(to + 1, bytes), length);
+}
+
 /** Writes a string of `length` bytes that is compressed already. */
 export function writeLzf(to: usize, data: usize, bytes: u32, length: u32): usize {
-  store<u8>(to, RDB_LZF);
-  const body = writeLength(writeLength(to + 1, bytes), length);
+  const body = writeLzfHead(to, bytes, length);
   if (body != data) memory.copy(body, data, bytes);
   return body + bytes;
 }

@@ -5,7 +5,7 @@ import { RDB_WRITER_SIZE } from "../../layout/memory";
 import { addElementHash, endHash, mixBytes } from "./digest";
 import { writeLength, writeString } from "./write";
 
-/** A longer string is written uncompressed, in pieces of this size. The digest needs a multiple of 8. */
+/** A longer string is written as it is stored, in pieces of this size. The digest needs a multiple of 8. */
 export const WRITER_PIECE: u32 = 16 * 1024;
 /** The most that one step writes. It ends once it has written WRITER_PIECE bytes or WRITTEN_PER_STEP elements. */
 export const WRITER_STEP_BYTES: u32 = 2 * WRITER_PIECE + 256;

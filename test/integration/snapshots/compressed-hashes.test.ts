@@ -1,0 +1,65 @@
+/** Hashes that are compressed in memory stay compressed in files. */
+import { readFileSync, statSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { isInstalled, REDIS_PEERS } from '../../support/installed.js';
+import type { RawClient } from '../../support/raw-client.js';
+import { fileIn, useSavingServers } from '../../support/saving-servers.js';
+import { textOf } from '../../support/texts.js';
+
+const MIB = 1024 ** 2;
+const LIMIT = 16 * MIB;
+/** Around the writer's piece of 16 KiB, in plain and in compressed form, and up to the longest that is compressed. */
+const SIZES = [300, 16_384, 16_385, 20_000, 100_000, 130_000, MIB];
+
+const { start, startPeer, newDirectory } = useSavingServers();
+
+async function info(client: RawClient, field: string): Promise<number> {
+  return Number(new RegExp(`^${field}:(\\d+)`, 'm').exec(`${await client.call('INFO', 'memory', 'stats')}`)?.[1]);
+}
+
+it.each([1, 3])('the file of a full cache fits its limit, and a restart keeps all keys (%i shards)', async (shards) => {
+  const options = { maxmemory: LIMIT, maxmemoryPolicy: 'allkeys-lfu', shards, dir: newDirectory() } as const;
+  const first = await start(options);
+  for (let key = 0; (await info(first.client, 'evicted_keys')) === 0; )
+    for (let i = 0; i < 100; i++) await first.client.call('HSET', key, 'data', textOf(key++, 20_000));
+  await first.client.call('SAVE');
+  const keys = (await first.client.call('KEYS', '*')) as string[];
+  await first.server.close();
+  expect(keys.length * 20_000).toBeGreaterThan(3 * LIMIT);
+  expect(statSync(fileIn(options.dir)).size).toBeLessThan(LIMIT);
+
+  const { client } = await start(options);
+  const lost: string[] = [];
+  for (const key of keys) if ((await client.call('HGET', key, 'data')) !== textOf(Number(key), 20_000)) lost.push(key);
+  expect(lost).toEqual([]);
+});
+
+/** Returns a file with one hash, and the digest of that data. */
+async function saveHash(expires: boolean): Promise<{ file: Buffer; digest: unknown }> {
+  const dir = newDirectory();
+  const { client } = await start({ dir, debugCompressAll: true });
+  for (const size of SIZES) await client.call('HSET', 'hash', size, textOf(size, size));
+  if (expires) await client.call('HEXPIRE', 'hash', 1000, 'FIELDS', 2, 20_000, MIB);
+  await expect.poll(() => info(client, 'compressed_values')).toBe(SIZES.length);
+  await client.call('SAVE');
+  return { file: readFileSync(fileIn(dir)), digest: await client.call('DEBUG', 'DIGEST') };
+}
+
+async function expectHash(client: RawClient): Promise<void> {
+  for (const size of SIZES) expect((await client.call('HGET', 'hash', size)) === textOf(size, size), `${size}`).toBe(true);
+}
+
+it.each([false, true])('values of all lengths are written compressed (fields expire: %s)', async (expires) => {
+  const { file, digest } = await saveHash(expires);
+  expect(file.length).toBeLessThan(MIB / 3);
+  const { client } = await start({ dir: newDirectory(file) });
+  await expectHash(client);
+  expect(await client.call('DEBUG', 'DIGEST')).toBe(digest);
+});
+
+for (const peer of REDIS_PEERS) {
+  it.skipIf(!isInstalled(peer.program))(`${peer.program} reads them`, async () => {
+    const { client } = await startPeer(peer, newDirectory((await saveHash(false)).file));
+    await expectHash(client);
+  });
+}
