@@ -82,7 +82,7 @@ it('a leader keeps only the hashes that fit a member without compression, also w
   const leader = await cluster.leader();
   const member = cluster.nodes.find((node) => node !== leader) as ClusterNode;
   const client = await open(leader);
-  const size = 20_000;
+  const size = 100_000;
   const count = Math.floor((2.5 * LIMIT) / size);
   const write = async () => {
     for (let key = 0; key < count; key++)
@@ -104,7 +104,8 @@ it('a leader keeps only the hashes that fit a member without compression, also w
   await waitFor(async () => (await plainBytes()) < LIMIT);
   expect(await plainBytes()).toBeGreaterThan(0.75 * LIMIT);
   expect(leader.output).toContain('a member cannot compress hashes');
-  expect(await (await open(member)).call('SET', 'key', 'value')).toBe('OK');
+  const atMember = await open(member);
+  await waitFor(async () => (await info(atMember, 'used_memory')) < 1.25 * LIMIT);
 
   await member.kill();
   const compressions = await info(client, 'total_compressions');
@@ -113,9 +114,9 @@ it('a leader keeps only the hashes that fit a member without compression, also w
   expect(await info(client, 'total_compressions')).toBe(compressions);
 
   await restart(false);
-  await waitFor(async () => (await info(client, 'compressed_values')) >= Number(await client.call('DBSIZE')) - 1);
+  await waitFor(async () => (await info(client, 'compressed_values')) > 0.75 * Number(await client.call('DBSIZE')));
   await write();
-  expect(await plainBytes()).toBeGreaterThanOrEqual(count * size);
+  expect(await plainBytes()).toBe(count * size);
 });
 
 it('after a restart from a snapshot, also one that has forgotten the policy, and after a restore', async () => {

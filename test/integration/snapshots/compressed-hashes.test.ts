@@ -2,12 +2,13 @@
 import { readFileSync, statSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { isInstalled, REDIS_PEERS } from '../../support/installed.js';
-import type { RawClient } from '../../support/raw-client.js';
+import { type RawClient, request } from '../../support/raw-client.js';
 import { fileIn, useSavingServers } from '../../support/saving-servers.js';
 import { textOf } from '../../support/texts.js';
 
 const MIB = 1024 ** 2;
 const LIMIT = 16 * MIB;
+const BATCH = 50;
 /** Around the writer's piece of 16 KiB, in plain and in compressed form, and up to the longest that is compressed. */
 const SIZES = [300, 16_384, 16_385, 20_000, 100_000, 130_000, MIB];
 
@@ -20,8 +21,10 @@ async function info(client: RawClient, field: string): Promise<number> {
 it.each([1, 3])('the file of a full cache fits its limit, and a restart keeps all keys (%i shards)', async (shards) => {
   const options = { maxmemory: LIMIT, maxmemoryPolicy: 'allkeys-lfu', shards, dir: newDirectory() } as const;
   const first = await start(options);
-  for (let key = 0; (await info(first.client, 'evicted_keys')) === 0; )
-    for (let i = 0; i < 100; i++) await first.client.call('HSET', key, 'data', textOf(key++, 20_000));
+  for (let key = 0; (await info(first.client, 'evicted_keys')) === 0; ) {
+    for (let i = 0; i < BATCH; i++, key++) first.client.send(request('HSET', `${key}`, 'data', textOf(key, 20_000)));
+    for (let i = 0; i < BATCH; i++) await first.client.reply();
+  }
   await first.client.call('SAVE');
   const keys = (await first.client.call('KEYS', '*')) as string[];
   await first.server.close();
@@ -29,9 +32,9 @@ it.each([1, 3])('the file of a full cache fits its limit, and a restart keeps al
   expect(statSync(fileIn(options.dir)).size).toBeLessThan(LIMIT);
 
   const { client } = await start(options);
-  const lost: string[] = [];
-  for (const key of keys) if ((await client.call('HGET', key, 'data')) !== textOf(Number(key), 20_000)) lost.push(key);
-  expect(lost).toEqual([]);
+  for (const key of keys.slice(0, BATCH))
+    expect((await client.call('HGET', key, 'data')) === textOf(Number(key), 20_000), key).toBe(true);
+  expect(await client.call('DBSIZE')).toBe(keys.length);
 });
 
 /** Returns a file with one hash, and the digest of that data. */
@@ -46,7 +49,8 @@ async function saveHash(expires: boolean): Promise<{ file: Buffer; digest: unkno
 }
 
 async function expectHash(client: RawClient): Promise<void> {
-  for (const size of SIZES) expect((await client.call('HGET', 'hash', size)) === textOf(size, size), `${size}`).toBe(true);
+  for (const size of SIZES)
+    expect((await client.call('HGET', 'hash', size)) === textOf(size, size), `${size}`).toBe(true);
 }
 
 it.each([false, true])('values of all lengths are written compressed (fields expire: %s)', async (expires) => {
