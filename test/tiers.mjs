@@ -90,11 +90,11 @@ export const GATE = [
     'integration',
     'long-reads io-threads unix-socket tls/redis memcached/real chat/chat load/trace load/recording',
   ),
-  ...filesIn('integration/snapshots', 'backup follow'),
+  ...filesIn('integration/snapshots', 'backup compressed-hashes follow'),
   ...filesIn('browser', 'history'),
   // The package, the manual's examples, other runtimes, and other people's libraries
   ...filesIn('integration', 'readme workflow embed/package run-with-server runtimes'),
-  ...filesIn('integration/adapters', 'object local keyv semantic'),
+  ...filesIn('integration/adapters', 'object local keyv overwrite semantic'),
   ...filesIn('ecosystem', 'next-handlers programs'),
   // The features of clusters
   ...filesIn('integration/cluster', 'atomic-reads eviction sentinel secret registers snapshots'),
