@@ -7,7 +7,7 @@ import { encode, RespClient, withClient } from '../support/resp-client.js';
 import type { RunningServer } from '../support/servers.js';
 import type { Options } from './options.js';
 
-export interface Result {
+interface Result {
   readonly ms: number;
   readonly cpuMs?: number | undefined;
   /** Of resident memory, in bytes. */
