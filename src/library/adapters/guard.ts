@@ -11,6 +11,7 @@ import type { Write, WriteOutcome } from '../embed/cache-backend.js';
 import { isForbidden, isMistake, isReply, messageOf, replyOf } from '../embed/cache-errors.js';
 import { errorChannel, outageChannel } from '../embed/cache-events.js';
 import type { Send } from '../embed/cache-reads.js';
+import { PendingWrites } from '../embed/cache-writes.js';
 import { positiveMs, type Span } from '../embed/span.js';
 import { Backlog, type Removal } from './backlog.js';
 import { type ClientSource, type Connection, connect, keyOf } from './client.js';
@@ -18,6 +19,7 @@ import { Deadlines, idle } from './deadlines.js';
 import { findNewMasters } from './nodes.js';
 import { needsFallback, Overwriter } from './overwrite.js';
 import { ownInvalidations } from './own-invalidations.js';
+import { type Later, WriteQueue } from './write-queue.js';
 
 export interface GuardOptions {
   /** How long a read or a write waits for the server. Later ones do not wait, until it is back. Default: 500 ms. */
@@ -75,6 +77,9 @@ export class Guard {
   readonly #deadlines: Deadlines;
   readonly #backlog = new Backlog();
   readonly #overwriter = new Overwriter();
+  readonly #writes: WriteQueue;
+  /** The deletions under way on a client that may reorder commands. */
+  readonly #deletions = new PendingWrites();
   /** The optional commands that were refused, each with its error while it is not sent. */
   readonly #forbidden = new Map<string, unknown>();
   /** The keys whose write has timed out, and may still land after a newer one. Each has the end of those writes. */
@@ -98,6 +103,7 @@ export class Guard {
     const patience = invalidationTimeout ?? Math.max(INVALIDATION_TIMEOUT_MS, this.timeoutMs);
     this.#patienceMs = positiveMs(patience, 'invalidationTimeout');
     this.#deadlines = new Deadlines(Math.min(this.timeoutMs, this.#patienceMs));
+    this.#writes = new WriteQueue(this.timeoutMs);
     this.#source = source;
     this.#onError = onError ?? sparseLogger();
     // The first command reports it. Until then it would be an unhandled rejection.
@@ -189,19 +195,26 @@ export class Guard {
       if (!needsFallback(error)) this.#onFailure(error, words);
     };
     const send: Send = (words) => this.send(words, undefined, onFailure);
-    return ownInvalidations.during([write.key], this.#overwriter.write(write, send, fallback));
+    return this.#inTurn(write, (later) => this.#overwriter.write(write, later, send, fallback));
+  }
+
+  #inTurn(write: Write, act: (later: Later) => Promise<WriteOutcome>): Promise<WriteOutcome> {
+    return ownInvalidations.during([write.key], this.#writes.run(write, this.#deletions.endOf(write.key), act));
   }
 
   /**
    * Like `overwrite`, but if it fails, the key is removed: it has an old value, or may get this one late. `wider` is a tag
    * of the key, for a full backlog. A plain write is one CACHE.SET, which is not void if it runs late.
    */
-  replace(write: Omit<Write, 'leaseMs'>, wider: string, isPlain: boolean): Promise<WriteOutcome> {
-    const leaseMs = Math.ceil(2 * Math.max(this.timeoutMs, this.#patienceMs));
-    return ownInvalidations.during([write.key], this.#replace({ ...write, leaseMs }, wider, isPlain));
+  replace(given: Omit<Write, 'leaseMs'>, wider: string, isPlain: boolean): Promise<WriteOutcome> {
+    const write = { ...given, leaseMs: Math.ceil(2 * Math.max(this.timeoutMs, this.#patienceMs)) };
+    if (isPlain) return ownInvalidations.during([write.key], this.#replace(write, wider, undefined));
+    return this.#inTurn(write, (later) => this.#replace(write, wider, later));
   }
 
-  async #replace(write: Write, wider: string, isPlain: boolean): Promise<WriteOutcome> {
+  /** `later` is undefined for a plain write. */
+  async #replace(write: Write, wider: string, later: Later | undefined): Promise<WriteOutcome> {
+    const isPlain = later === undefined;
     const words = ['CACHE.SET', write.key, write.text, ...write.expiry, 'TAGS', ...write.tags];
     const removal: Removal = ['UNLINK', write.key];
     const removeLater = (error: unknown): void => {
@@ -219,7 +232,7 @@ export class Guard {
       if (reason !== undefined) await this.#warnOfPlainWrites(reason, write.key);
       return 'stored';
     };
-    const sent = isPlain ? setPlainly() : this.#overwriter.write(write, send, setPlainly);
+    const sent = isPlain ? setPlainly() : this.#overwriter.write(write, later, send, setPlainly);
     try {
       const limitMs = this.#hasAnswered ? this.timeoutMs * (isPlain ? 1 : 2) : this.#patienceMs;
       return (await this.#timed(words, limitMs, this.#onFailure, removeLater, () => sent)) as WriteOutcome;
@@ -255,6 +268,7 @@ export class Guard {
   /** Resolves when the server has confirmed it. Otherwise it is reported, rejects, and is repeated later. */
   async invalidate(tags: Words, isStale = false, wider?: string): Promise<void> {
     const parts: Promise<unknown>[] = [];
+    for (const tag of tags) this.#writes.noteInvalidation(tag);
     for (let i = 0; i < tags.length; i += INVALIDATED_MAX)
       parts.push(this.#remove(isStale ? 'CACHE.STALE' : 'CACHE.INVALIDATE', tags.slice(i, i + INVALIDATED_MAX), wider));
     const outcomes = await ownInvalidations.during(tags, Promise.allSettled(parts));
@@ -263,12 +277,14 @@ export class Guard {
 
   /** Invalidates one key. Returns whether it existed. */
   async delete(key: string, wider?: string): Promise<boolean> {
-    return Number(await ownInvalidations.during([key], this.#remove('UNLINK', [key], wider))) === 1;
+    this.#writes.noteRemoval(key);
+    const removed = this.#remove('UNLINK', [key], wider);
+    if (this.#connection?.mayReorder !== false && this.isAvailable) void this.#deletions.add(key, removed);
+    return Number(await ownInvalidations.during([key], removed)) === 1;
   }
 
   async #remove(command: Removal[0], names: Words, wider: string | undefined): Promise<unknown> {
     const words = [command, ...names];
-    this.#overwriter.noteChange(names);
     try {
       if (this.#hasGivenUp) throw this.#outage?.error;
       return await this.#insist(words);

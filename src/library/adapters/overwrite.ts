@@ -12,10 +12,14 @@ import { STORING_SCRIPT } from '../../base/leases.js';
 import type { Write, WriteOutcome } from '../embed/cache-backend.js';
 import { isMistake, replyOf } from '../embed/cache-errors.js';
 import type { Send } from '../embed/cache-reads.js';
+import type { Later } from './write-queue.js';
 
 /**
  * Both scripts take three arguments, and then the value's tags. The counter has a random name, the last ticket that was
  * used, and the last that was issued. Processes of different releases share it, so its form must stay.
+ *
+ * Each call names its command and its key in the form that runner/declared-keys.ts knows. Otherwise a cluster that splits
+ * scripts would run a connection's writes one at a time.
  */
 const READ_ENTRY = `
 local key, tags, kept, has = KEYS[1], {unpack(ARGV, 4)}, {}, {}
@@ -45,13 +49,13 @@ if not (keeps and entry[1]) then
   redis.call('CACHE.LEASE', key, ARGV[2], counter(), unpack(keeps and kept or tags))
   return {name, issued, -1}
 end
-local words, at = {'CACHE.SET', key, entry[1]}, redis.call('PEXPIRETIME', key)
+local words, at = {}, redis.call('PEXPIRETIME', key)
 local function add(word, number) words[#words + 1], words[#words + 2] = word, string.format('%d', number) end
 if at > 0 then add('PXAT', math.max(at - entry[3], 1)) end
 if at > 0 and entry[3] > 0 then add('STALE', entry[3]) end
 if entry[2] > 0 then add('MCFLAGS', entry[2]) end
 for _, word in ipairs({'TAGS', counter(), unpack(kept)}) do words[#words + 1] = word end
-redis.call(unpack(words))
+redis.call('CACHE.SET', key, entry[1], unpack(words))
 return {name, issued, redis.call('PTTL', key)}`;
 
 /** While later tickets are out, the value keeps the tags that their writes depend on. */
@@ -65,13 +69,13 @@ if entry[4] == 1 then
 end
 used = tonumber(ticket)
 if used < issued then tags = {counter(), unpack(kept)} end
-local words = {'CACHE.SET', key, ARGV[2]}
+local words = {}
 for word in ARGV[3]:gmatch('%S+') do words[#words + 1] = word end
 for i, tag in ipairs(tags) do
   if i == 1 then words[#words + 1] = 'TAGS' end
   words[#words + 1] = tag
 end
-redis.call(unpack(words))
+redis.call('CACHE.SET', key, ARGV[2], unpack(words))
 return 'stored'`;
 
 /** In characters. As UTF-8, this much stays within the 64 MiB that any script may write. */
@@ -84,30 +88,16 @@ const isBarred = (error: unknown): boolean =>
 export const needsFallback = (error: unknown): boolean =>
   isBarred(error) || isMistake(error) || replyOf(error).startsWith('FEATURELEVEL');
 
-/** A list from older to newer, so that only the writes under way keep it from being collected. */
-interface Change {
-  readonly names: readonly string[];
-  next?: Change;
-}
-
 /** Writes the value where the scripts cannot. */
 type Fallback = (reason: unknown) => Promise<WriteOutcome>;
 
 export class Overwriter {
-  #lastChange: Change = { names: [] };
   /** Why this client cannot run the scripts. */
   #barredBy: unknown;
 
-  /** Call when a removal of these keys or tags begins. */
-  noteChange(names: readonly string[]): void {
-    this.#lastChange.next = { names };
-    this.#lastChange = this.#lastChange.next;
-  }
-
-  async write(write: Write, send: Send, fallback: Fallback): Promise<WriteOutcome> {
+  async write(write: Write, later: Later, send: Send, fallback: Fallback): Promise<WriteOutcome> {
     const { key, text, expiry, tags, leaseMs } = write;
-    this.noteChange([key]);
-    const since = this.#lastChange;
+    if (isVoid(later)) return giveUp(key, later, send);
     if (this.#barredBy !== undefined) return fallback(this.#barredBy);
     if (text.length > TEXT_MAX) return fallback(new Error(`the value of ${key} is too long for a script`));
     const run = (script: string, ...args: [string, string, string]): Promise<unknown> =>
@@ -118,35 +108,28 @@ export class Overwriter {
       try {
         [name, ticket, ttlMs] = (await run(TAKE_TICKET, randomUUID(), `${leaseMs}`, '')) as [string, number, number];
       } catch (error) {
-        return this.#fallBack(error, write, since, send, fallback);
+        return this.#fallBack(error, key, later, send, fallback);
       }
       const outcome = (await run(USE_TICKET, `${name} ${ticket}`, text, expiry.join(' '))) as WriteOutcome;
       // The old value may have expired between the steps, and the counter with it. The server rounds its time.
       const hasExpired = outcome === 'removed' && ttlMs >= 0 && performance.now() - began + 1 >= ttlMs;
-      if (!hasExpired || hasChanged([key, ...tags], since)) return outcome;
+      if (!hasExpired || later.hasWrittenKey || isVoid(later)) return outcome;
     }
   }
 
-  async #fallBack(
-    error: unknown,
-    { key, tags }: Write,
-    since: Change,
-    send: Send,
-    fallback: Fallback,
-  ): Promise<WriteOutcome> {
+  async #fallBack(error: unknown, key: string, later: Later, send: Send, fallback: Fallback): Promise<WriteOutcome> {
     if (!needsFallback(error)) throw error;
     if (isBarred(error)) this.#barredBy = error;
     // A write that starts afresh would overtake the changes that were called after it.
-    if (hasChanged([key], since)) return 'overtaken';
-    if (!hasChanged(tags, since)) return fallback(error);
-    await send(['UNLINK', key]);
-    return 'removed';
+    if (later.hasWrittenKey) return 'overtaken';
+    return isVoid(later) ? giveUp(key, later, send) : fallback(error);
   }
 }
 
-function hasChanged(names: readonly string[], since: Change): boolean {
-  const wanted = new Set(names.map(String));
-  for (let change = since.next; change !== undefined; change = change.next)
-    if (change.names.some((name) => wanted.has(String(name)))) return true;
-  return false;
+const isVoid = ({ hasRemovedKey, hasInvalidatedTag }: Later): boolean => hasRemovedKey || hasInvalidatedTag;
+
+/** The old value may lack the tag that has been invalidated. */
+async function giveUp(key: string, { hasRemovedKey }: Later, send: Send): Promise<WriteOutcome> {
+  if (!hasRemovedKey) await send(['UNLINK', key]);
+  return 'removed';
 }

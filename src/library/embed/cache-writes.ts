@@ -13,9 +13,9 @@ export class PendingWrites {
   }
 
   add<T>(key: string, write: Promise<T>): Promise<T> {
-    const ended: Promise<unknown> = Promise.allSettled([write]).then(
-      () => this.#ends.get(key) === ended && this.#ends.delete(key),
-    );
+    const ended: Promise<unknown> = Promise.allSettled([write]);
+    // One step after those that wait have gone on, so that no later call overtakes them.
+    void ended.then(() => {}).then(() => this.#ends.get(key) === ended && this.#ends.delete(key));
     this.#ends.set(key, ended);
     return write;
   }

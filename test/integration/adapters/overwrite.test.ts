@@ -1,6 +1,7 @@
 /** `KeyvStore.set` and `cache.set` while other writers, removals and expiry come between their two steps. */
 import { createCache, KeyvStore, type RedisClient } from 'ringshard/cache';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { keepsToDeclaredKeys } from '../../../src/coordinator/transactions/runner/declared-keys.js';
 import { ioredisAt, PATIENT } from '../../support/adapters.js';
 import { useEmbeddedServer } from '../../support/embedded-server.js';
 import { sleep } from '../../support/wait.js';
@@ -98,6 +99,21 @@ describe.each([
     expect([await end(), await stored()]).toEqual([false, null]);
   });
 
+  it('sends a burst in parts, with scripts that a cluster need not run one at a time', async () => {
+    let [running, most] = [0, 0];
+    const scripts = new Set<string>();
+    const counting = (...words: string[]) => {
+      most = Math.max(most, ++running);
+      scripts.add(words[1] as string);
+      return call(...words).finally(() => running--);
+    };
+    const set = setterOf({ call: counting });
+    await Promise.all(Array.from({ length: 1000 }, (_, i) => set(`${i}`)));
+    expect(await stored()).toBe('999');
+    expect(most).toBeLessThan(600);
+    expect([...scripts].map((source) => keepsToDeclaredKeys({ source } as never))).toEqual([true, true]);
+  });
+
   it('stores its value although the old one expires between its steps', async () => {
     server().clock.freeze();
     await set('old', 20);
@@ -106,6 +122,30 @@ describe.each([
     await sleep(30);
     expect([await end(), await stored()]).toEqual([true, 'new']);
   });
+});
+
+it('a write that waits its turn keeps its place among removals', async () => {
+  const cache = createCache(server().client(), PATIENT);
+  const keys = ['deleted', 'invalidated', 'named', 'again'];
+  for (const key of keys) await cache.set(key, 'old');
+  await Promise.all([
+    ...Array.from({ length: 300 }, (_, i) => cache.set(`other:${i}`, i)),
+    ...keys.map((key) => cache.set(key, 'new', { tags: [`of:${key}`] })),
+    ...[cache.delete('deleted'), cache.invalidate(['of:invalidated', 'named', 'of:again']), cache.set('again', 'last')],
+  ]);
+  expect(await Promise.all(keys.map((key) => cache.get(key)))).toEqual([undefined, undefined, 'new', 'last']);
+});
+
+it('a write follows a deletion that a pool delays', async () => {
+  const sendCommand = async (words: string[]) => {
+    if (words[0] === 'UNLINK') await sleep(20);
+    return call(...words);
+  };
+  const cache = createCache({ totalClients: 2, sendCommand } as RedisClient, PATIENT);
+  for (const value of ['a', 'b']) {
+    const [, isStored] = await Promise.all([cache.delete(KEY), cache.set(KEY, value)]);
+    expect([isStored, await stored()]).toEqual([true, value]);
+  }
 });
 
 describe('without the scripts', () => {
