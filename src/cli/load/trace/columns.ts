@@ -99,16 +99,27 @@ export function columnsOf(
   const key = chosen(named.key) ?? keyColumn(names, plain, rows, doubts);
   const columns = { time, key, size: first('size'), operation: first('operation'), ttl, count: first('count') };
   const [times, unit] = [cellsAt(rows, time), unitOf(names[time], NAMES.time)];
+  const [ttlUnit, ttlMax] = [unitOf(names[ttl], NAMES.ttl) ?? 1, ttlMaxOf(all[ttl] ?? '', named)];
+  const endless = cellsAt(rows, ttl).find((cell) => isEndless(Number(cell) / ttlUnit, ttlMax));
+  if (endless !== undefined && named.ttl === undefined)
+    doubts.push(
+      `the TTL ${quoted(endless)} lasts for decades: if it is a Unix time, give it in seconds in a column expiry`,
+    );
   return {
     columns,
     timeUnit: unit ?? unitOfUnixTime(Number(times[0])),
     // A counter of nanoseconds has as many digits, and some of its values look like dates.
     hasCompactTimes: unit === undefined && times.every(isCompactTime),
-    ttlUnit: unitOf(names[ttl], NAMES.ttl) ?? 1,
-    ttlMax: ttlMaxOf(all[ttl] ?? '', named),
+    ttlUnit,
+    ttlMax,
     hasKeySize: all[key + 1] === 'keysize',
     doubts,
   };
+}
+
+/** Whether a TTL looks like a Unix time in a column of durations, or like one in milliseconds. */
+function isEndless(seconds: number, ttlMax: number): boolean {
+  return seconds > (ttlMax <= UNIX_TIME_MIN ? 100 * UNIX_TIME_MIN : UNIX_TIME_MIN);
 }
 
 function indexIn(names: readonly string[], wanted: readonly string[]): number {

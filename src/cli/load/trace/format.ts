@@ -47,7 +47,9 @@ function recognize(head: string, choices: ColumnChoices): TraceFormat {
   const areKeys = !/[\s,;|\0]/.test(line.trim()) && !lines.some((one) => withoutHeader([one], NO_CHOICES));
   const format = areKeys ? csvFormat('\t', ['key'], [], choices) : withoutHeader(sample.slice(first), choices);
   if (format !== undefined) return { ...format, newline, preamble: first };
-  throw new TraceError(`line ${first + 1}: ${quoted(line)} ${whyUnreadable(line)}`);
+  const { key } = choices.named;
+  const why = key === undefined ? whyUnreadable(line) : `has no column ${quoted(key)}, which --columns names`;
+  throw new TraceError(`line ${first + 1}: ${quoted(line)} ${why}`);
 }
 
 function whyUnreadable(line: string): string {

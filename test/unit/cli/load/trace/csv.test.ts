@@ -116,6 +116,8 @@ it.each<[string, string, object[]]>([
 it.each([
   ['time,key,exptime\n1,a,1700000060', 'look like Unix times'],
   ['time,key\n46085.41667,a', "a spreadsheet's date"],
+  ['key,ttl\na,1800000000', 'lasts for decades'],
+  ['time,key,expiry\n1700000000,a,1800000000000', 'lasts for decades'],
   ['id,path\n1,/a\n1,/b', "'id' was taken as the key: if that is wrong, give --columns key=path"],
   ['time,key,exptime\n1700000000,a,31536000', '--columns exptime=exptime'],
   ['key,body_bytes_sent\na,2 kB', "since '2 kB' is no size"],
