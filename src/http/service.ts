@@ -8,6 +8,7 @@ import type { Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
 import type { Connection } from '../acceptor/connection/connection.js';
+import { takenBy } from '../acceptor/connection/output-limit.js';
 import type { Address } from '../acceptor/lifecycle.js';
 import { isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
 import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
@@ -20,11 +21,12 @@ import type { HttpRequest, HttpResponse } from './messages.js';
 import { KEEP_ALIVE_EXTRA_MS, openConnection, type PlainConnection, type PlainPort } from './plain/connection.js';
 import { Problem, type ProblemFormat, problemOf, sendProblem } from './problem.js';
 import { Router } from './router.js';
+import { type Backed, StalledPipelines } from './stalled-pipelines.js';
 import { RequestWithOffer, Upgrades } from './upgrade.js';
 
 /** The port for `http-port auto`. */
 const DEFAULT_PORT = 8080;
-/** How often Node checks for header and request timeouts. */
+/** How often time limits are checked. */
 const CHECK_MS = 1000;
 const MAX_HEADERS = 100;
 /** How often shutdown checks for unfinished responses. */
@@ -59,6 +61,8 @@ export class HttpService {
   readonly #context: HttpContext;
   readonly #own: Protocol;
   readonly #upgrades: Upgrades;
+  readonly #stalled: StalledPipelines;
+  #checkedAt = 0;
   readonly #listeners: Server[] = [];
   readonly #tlsEndpoints: TlsHandshaker[] = [];
   readonly #rejected = new RejectedSockets();
@@ -80,6 +84,7 @@ export class HttpService {
     this.#server = server;
     this.#context = new HttpContext(server);
     this.#own = new Router(this.#context);
+    this.#stalled = new StalledPipelines(server);
     this.#upgrades = new Upgrades(this.#context, (req, res) => this.#serve(req, res, this.#own));
   }
 
@@ -254,9 +259,20 @@ export class HttpService {
     else sendProblem(res, problem ?? new Problem(500, 'internal error'), protocol.errors);
   }
 
-  /** See `History.review`. */
+  /** Called periodically. For `lateMs`, see `History.review`. */
   review(lateMs: number): void {
     this.#context.history.review(lateMs);
+    if (this.#server.elapsed() - this.#checkedAt < CHECK_MS) return;
+    this.#checkedAt = this.#server.elapsed();
+    this.#stalled.review(this.#backedUp());
+  }
+
+  *#backedUp(): Generator<Backed, void> {
+    for (const { backedUp } of this.#plain) if (backedUp !== undefined) yield backedUp;
+    for (const res of this.#open.keys()) {
+      const { socket } = res.req;
+      if (socket.writableLength !== 0 && this.#last.get(socket) !== res) yield { socket, taken: takenBy({ socket }) };
+    }
   }
 
   /** Ends the event streams and WebSockets. */

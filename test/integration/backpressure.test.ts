@@ -72,6 +72,15 @@ describe('backpressure', () => {
     expect(await other.call('INFO', 'stats')).toContain('client_query_buffer_limit_disconnections:1');
   });
 
+  it('warns if a client leaves without reading, before all its requests have run', async () => {
+    const server = await servers.start({});
+    const socket = connect(server.port, '127.0.0.1').pause();
+    const pair = Buffer.concat([request('SET', 'k', 'v'.repeat(10_000)), request('GET', 'k')]);
+    await new Promise((resolve) => socket.write(Buffer.concat(Array(4000).fill(pair)), resolve));
+    socket.destroy();
+    await waitFor(() => /# A connection has closed with unread replies.*CLIENT REPLY OFF/.test(server.text));
+  });
+
   it('closes only the client that exceeds the output limit', async () => {
     const server = await servers.start({
       'client-output-pause': '64mb',

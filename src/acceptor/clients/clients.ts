@@ -284,6 +284,17 @@ export class Clients {
     this.#closeAtLimit(client, reason, limit);
   }
 
+  /** A client that the server has closed is no longer known, and was reported then. */
+  reportLostInput(connection: Connection): void {
+    const client = this.#clients.get(connection);
+    if (client === undefined || !this.#mayWarn('lost input')) return;
+    this.#log.warning('A connection has closed with unread replies, so the rest of its requests have not run', {
+      id: client.id,
+      address: client.address,
+      action: 'let the client read all its replies before it closes, or send CLIENT REPLY OFF first',
+    });
+  }
+
   #closeAtLimit(client: Client, reason: string, option: string): void {
     const action = `let it read sooner or ask for less at a time, or raise ${option}`;
     const level = this.#mayWarn(option) ? 'warning' : 'verbose';

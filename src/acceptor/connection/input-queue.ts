@@ -4,6 +4,8 @@ import { copyBytes } from '../../shards/wasm/copy.js';
 import { addLitterIfLimited } from '../../shards/wasm/litter.js';
 
 export const CHUNK_BYTES = 64 * 1024;
+/** A queue of this length takes its further chunks from blocks as long. glibc returns only such blocks to the OS for certain. */
+const BLOCK_BYTES = 32 * 1024 ** 2;
 
 /** The bytes in the queues of all clients. */
 export interface InputTotal {
@@ -15,6 +17,8 @@ export class InputQueue {
   /** All but the last are full. */
   readonly #chunks = new Fifo<Buffer>();
   #last: Buffer | undefined;
+  /** The unused part of the newest block. */
+  #spare: Buffer | undefined;
   #bytes = 0;
 
   constructor(total: InputTotal) {
@@ -30,7 +34,7 @@ export class InputQueue {
     for (let at = start; at < end; ) {
       const used = this.#bytes % CHUNK_BYTES;
       if (used === 0) {
-        this.#last = Buffer.allocUnsafeSlow(CHUNK_BYTES);
+        this.#last = this.#newChunk();
         this.#chunks.push(this.#last);
       }
       const length = Math.min(end - at, CHUNK_BYTES - used);
@@ -38,6 +42,12 @@ export class InputQueue {
       this.#count(length);
       at += length;
     }
+  }
+
+  #newChunk(): Buffer {
+    const block = this.#spare ?? Buffer.allocUnsafeSlow(this.#bytes < BLOCK_BYTES ? CHUNK_BYTES : BLOCK_BYTES);
+    this.#spare = block.length === CHUNK_BYTES ? undefined : block.subarray(CHUNK_BYTES);
+    return block.subarray(0, CHUNK_BYTES);
   }
 
   /** Removes the oldest chunk. The queue must not be empty. */

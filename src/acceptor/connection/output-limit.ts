@@ -22,7 +22,11 @@ export interface Unread {
 }
 
 /** Total bytes that have left the socket's write queue. */
-export function takenBy({ socket }: { readonly socket: ClientSocket }): number {
+export function takenBy({
+  socket,
+}: {
+  readonly socket: Pick<ClientSocket, 'bytesWritten' | 'writableLength'>;
+}): number {
   return socket.bytesWritten - socket.writableLength;
 }
 

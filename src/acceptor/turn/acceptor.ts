@@ -141,6 +141,7 @@ export class Acceptor {
   /** Handles a disconnect. The socket must not be read again, because this frees its `argumentSpace`. */
   close(connection: Connection): void {
     if (connection.closed) return;
+    this.readAhead.noteClosed(connection);
     connection.closed = true;
     connection.dropInput();
     connection.abandonOutput();

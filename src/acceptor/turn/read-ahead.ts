@@ -9,6 +9,7 @@
  * Next: connection/pending-input.ts keeps the input.
  */
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
+import { collectGarbage } from '../../shards/wasm/collect-garbage.js';
 import type { Connection } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
 import { CHUNK_BYTES, type InputTotal } from '../connection/input-queue.js';
@@ -22,6 +23,8 @@ const STALL_TICKS = 2;
 const TICK_BYTES = 1536 * 1024;
 /** A client at a limit is closed once it has taken nothing for this many ticks. */
 const CLOSE_TICKS = 500;
+/** After this much input has gone, a collection frees its buffers. An idle server would otherwise keep them. */
+const COLLECTED_BYTES = 32 * 1024 ** 2;
 
 /** The options that limit the input of one client, and that of all together. */
 export type InputLimit = 'client-query-buffer-limit' | 'client-query-buffer-total';
@@ -31,6 +34,8 @@ export interface ReadAheadOptions {
   readonly inputTotalLimit: () => number;
   /** Must close the connection. */
   readonly onInputLimit: (connection: Connection, limit: InputLimit) => void;
+  /** Called when a client that takes no replies closes, with requests that have not run. */
+  readonly onLostInput: (connection: Connection) => void;
 }
 
 interface Stall {
@@ -50,6 +55,8 @@ export class ReadAhead {
   /** The clients that are held and have unread replies. */
   readonly #stalls = new Map<Connection, Stall>();
   #ticks = 0;
+  /** The most input since the last collection. */
+  #peakBytes = 0;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(options: ReadAheadOptions, records: ConnectionRecords) {
@@ -73,6 +80,14 @@ export class ReadAhead {
       this.note(connection);
       yield;
     }
+    if (this.total.bytes !== 0 || this.#peakBytes < COLLECTED_BYTES) return;
+    this.#peakBytes = 0;
+    collectGarbage();
+  }
+
+  /** Call before a connection's input is dropped at its close. */
+  noteClosed(connection: Connection): void {
+    if (connection.inputBytes !== 0 && this.#stalls.has(connection)) this.#options.onLostInput(connection);
   }
 
   /** Whether a held connection may be read beyond its first read. */
@@ -83,6 +98,7 @@ export class ReadAhead {
 
   tick(): void {
     this.#ticks++;
+    this.#peakBytes = Math.max(this.#peakBytes, this.total.bytes);
     for (const [connection, stall] of this.#stalls) {
       if (isStuck(connection)) this.#review(connection, stall);
       else this.#end(connection, stall);

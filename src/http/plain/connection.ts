@@ -5,8 +5,10 @@
  * Next: `servePlain` in http/router.ts or upstash/router.ts.
  */
 import type { Socket } from 'node:net';
+import { takenBy } from '../../acceptor/connection/output-limit.js';
 import { PlainSocket } from '../../base/socket/plain-socket.js';
 import { takeOver } from '../../base/socket/take-over.js';
+import type { Backed } from '../stalled-pipelines.js';
 import { type Head, headOf } from './head.js';
 import { type Outlet, PlainResponse } from './response.js';
 
@@ -85,6 +87,12 @@ export class PlainConnection implements Outlet {
   /** Whether a request is waiting for its response. */
   get isAnswering(): boolean {
     return this.#response?.headersSent === false;
+  }
+
+  /** Set while further requests wait behind a response that the client has yet to take. */
+  get backedUp(): Backed | undefined {
+    const socket = this.#output;
+    return this.#unread === NOTHING || socket.writableLength === 0 ? undefined : { socket, taken: takenBy({ socket }) };
   }
 
   /** Returns false to stop reading. */

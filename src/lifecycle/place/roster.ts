@@ -277,7 +277,7 @@ export class RosterService {
     const shortage =
       reports.length + 1 < needed
         ? `${needed} of ${all} nodes are needed, and ${reports.length + 1} answer`
-        : 'enough nodes answer, but some have restarted, and are not members yet';
+        : 'enough nodes answer, but some have just started, and are not members yet';
     const reason = isWaitedFor ? 'the cluster has no majority, or another node has this name (node-id)' : shortage;
     const refusal = this.#refusal;
     log.warning('This node serves nothing without a lease from a majority of the nodes', {

@@ -125,6 +125,7 @@ export function wire(options: WiringOptions): Wiring {
       });
     },
     onInputLimit: (connection, limit) => clients.closeForInputLimit(connection, limit),
+    onLostInput: (connection) => clients.reportLostInput(connection),
     onSlow: (note) => noteSlow(note),
     onSignal: (event, view, at) => blocking.signal(event, view, at),
     onKeyNotes: (notes) => {

@@ -19,7 +19,8 @@ import { limitLitter } from '../../shards/wasm/litter.js';
 import { isSignal, type OnSignal } from '../../shards/wasm/waiting.js';
 import type { Memories } from '../memories.js';
 
-interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onInput' | 'onBroken' | 'onInputLimit'> {
+interface RequestOptions
+  extends Pick<AcceptorOptions, 'commands' | 'onInput' | 'onBroken' | 'onInputLimit' | 'onLostInput'> {
   readonly memories: Memories;
   readonly cores: number;
   readonly onSlow: (note: SlowNote) => void;
@@ -28,7 +29,8 @@ interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onInput' | 
 }
 
 export function makeRequestParts({ config, now, log }: Environment, options: RequestOptions): RequestParts {
-  const { memories, cores, commands, onInput, onBroken, onInputLimit, onSlow, onSignal, onKeyNotes } = options;
+  const { memories, cores, commands, onInput, onBroken, onInputLimit, onLostInput, onSlow, onSignal, onKeyNotes } =
+    options;
   const { acceptor: engine } = memories;
   const allocate = (bytes: number): number => engine.exports.takeRoom(bytes) >>> 0;
   const ports = memories.shards.map((shard, i) => new ShardPort(i, shard));
@@ -70,6 +72,7 @@ export function makeRequestParts({ config, now, log }: Environment, options: Req
     onInput,
     onBroken,
     onInputLimit,
+    onLostInput,
     inputLimit: () => config.current.clientQueryBufferLimit,
     inputTotalLimit: () => config.inputTotalLimit,
     requestBudget: config.requestBudget,

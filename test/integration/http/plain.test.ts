@@ -157,3 +157,19 @@ it('is closed by shutdown, with 503 for an incomplete upload', async () => {
   await server.close();
   expect([await idle.statuses(), await uploading.statuses()]).toEqual([[404], [404, 503]]);
 });
+
+it.each([
+  ['plain', GET],
+  ['handed over', requestText('GET /livez') + GET],
+])('closes a client that pipelines and takes no response: %s', async (_, text) => {
+  const { client, server, url } = await started();
+  await client.call('CONFIG', 'SET', 'client-output-buffer-limit', 'normal 0 1gb 1');
+  await client.call('SET', 'a', 'v'.repeat(1_000_000));
+  const socket = connect(Number(new URL(url).port), '127.0.0.1').on('error', () => {});
+  // A write fails once the server has closed. Reading would take responses.
+  await waitFor(() => {
+    socket.write(text.repeat(20));
+    return socket.destroyed;
+  });
+  expect(await server.client().call('PING')).toBe('PONG');
+});
