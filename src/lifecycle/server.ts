@@ -121,6 +121,7 @@ export class Server {
       if (this.#snapshots.savedBytes <= SHORT_FILE_BYTES) this.parts.pause.start('all', SHORT_FILE_MS);
     }
     if (this.#options.preloadsLua === true) await this.parts.executor.load();
+    if (config.current.clusterEnabled) await this.parts.groups.membership.load();
     await durability?.ready(config.current.clusterEnabled);
     if (this.#options.guestOf === undefined && this.#options.hasNoPort !== true) await this.#listen();
     else durability?.announce();

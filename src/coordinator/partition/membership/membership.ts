@@ -4,13 +4,11 @@ import { ZONES_LEVEL } from '../../../config/commands/levels.js';
 import { fullDatabasesOf } from '../plan/full-databases.js';
 import { coordinatorOf, type View } from '../plan/view.js';
 import { type ClusterMap, type GroupId, liveGroups, nextGeneration } from '../protocol/map.js';
-import { Balancing } from './balancing.js';
-import { type HandedOver, HandOver } from './hand-over.js';
+import type { Duties } from './duties.js';
+import type { HandedOver } from './hand-over.js';
 import { type JoinReply, type JoinRequest, sharesSecret } from './join-protocol.js';
-import { Admission } from './joins.js';
-import { type DrainFlag, drain, type ForgetFlag, forget } from './operator.js';
+import type { DrainFlag, ForgetFlag } from './operator.js';
 import { currentView, type MembershipParts, type OwnGroup } from './own-group.js';
-import { Upkeep } from './upkeep.js';
 
 const REVIEW_MS = 500;
 /** The time in which a node notices that it is being drained (lifecycle/place/watch.ts). */
@@ -33,9 +31,7 @@ export class Membership {
   isDrained = false;
   readonly #parts: MembershipParts;
   readonly #own: OwnGroup;
-  readonly #admission: Admission;
-  readonly #upkeep: Upkeep;
-  readonly #balancing: Balancing;
+  #duties: Duties | undefined;
   /** By database, when it last filled this group. */
   readonly #fullAt = new Map<number, number>();
   #reviewAt = 0;
@@ -43,22 +39,27 @@ export class Membership {
   constructor(parts: MembershipParts, own: OwnGroup) {
     this.#parts = parts;
     this.#own = own;
-    this.#admission = new Admission(parts, own);
-    this.#upkeep = new Upkeep(parts, own);
-    this.#balancing = new Balancing(parts, own);
     own.onChange(() => {
       this.#reviewAt = 0;
     });
   }
 
+  /** A node of a cluster calls this at its start: by its stop, an upgrade may have replaced the files. */
+  async load(): Promise<Duties> {
+    if (this.#duties !== undefined) return this.#duties;
+    const { dutiesOf } = await import('./duties.js');
+    this.#duties ??= dutiesOf(this.#parts, this.#own);
+    return this.#duties;
+  }
+
   /** Called periodically on a group's leader. */
   review(): void {
     const now = this.#parts.elapsed();
-    if (now < this.#reviewAt || this.isStopping) return;
+    if (now < this.#reviewAt || this.isStopping || this.#duties === undefined) return;
     this.#reviewAt = now + REVIEW_MS;
     const view = currentView(this.#parts, this.#own);
-    this.#upkeep.review(view);
-    this.#balancing.review(view);
+    this.#duties.upkeep.review(view);
+    this.#duties.balancing.review(view);
     this.#dropRetired(view);
     this.#warnOfFullDatabase(view, now);
   }
@@ -84,7 +85,7 @@ export class Membership {
   }
 
   async join(request: JoinRequest): Promise<JoinReply> {
-    if (this.unplaced === undefined) return this.#admission.answer(request);
+    if (this.unplaced === undefined) return (await this.load()).admission.answer(request);
     const { config, elapsed } = this.#parts;
     if (request.join === config.current.join && request.cluster === '' && sharesSecret(config.current, request))
       this.applicants.set(request.name, elapsed());
@@ -97,11 +98,11 @@ export class Membership {
     this.isStopping = true;
     const isNeeded = standing.incarnation !== undefined && map?.replicas === 1 && leads && !this.hasLeft;
     if (!isNeeded || limitMs === 0 || liveGroups(map).length === 1) return undefined;
-    return new HandOver(this.#parts, this.#own).run(limitMs);
+    return (await this.load()).handOver(limitMs);
   }
 
-  drain(node: string, flag: DrainFlag): Promise<void> {
-    return drain(this.#parts, this.#own, node, flag);
+  async drain(node: string, flag: DrainFlag): Promise<void> {
+    return (await this.load()).drain(node, flag);
   }
 
   /** Called before an operator removes a node, which would otherwise join again at once. */
@@ -114,7 +115,7 @@ export class Membership {
     );
   }
 
-  forget(group: GroupId, flag: ForgetFlag): Promise<void> {
-    return forget(this.#parts, this.#own, group, flag);
+  async forget(group: GroupId, flag: ForgetFlag): Promise<void> {
+    return (await this.load()).forget(group, flag);
   }
 }
