@@ -228,6 +228,33 @@ it('runs a series of any size, and finishes what a client leaves behind', async 
   await waitFor(async () => !String(await ask(asked, 'CLIENT', 'LIST')).includes('name=split'));
 });
 
+it("deletes a scan's keys in batches, and shows the script what it would see on one server", async () => {
+  const keys = Array.from({ length: 2500 }, (_, i) => `old:\r\n$${i}`);
+  const client = await open();
+  const run = async (script: string) => {
+    await client.call('MSET', ...[...keys, 'other'].flatMap((key) => [key, 'v']));
+    return client.call('EVAL', `local n, keys = 0, redis.call('KEYS', 'old:*') ${script}`, 0);
+  };
+  const deleteAll = "for _, key in ipairs(keys) do n = n + redis.call('DEL', key) end";
+  await ask(owner, 'CONFIG', 'RESETSTAT');
+  expect(
+    await run(`local cursor = '0' repeat
+      local page = redis.call('SCAN', cursor, 'MATCH', 'old:*')
+      cursor, keys = page[1], page[2]
+      ${deleteAll}
+    until cursor == '0' return n`),
+  ).toBe(keys.length);
+  expect(Number(/cmdstat_del:calls=(\d+)/.exec(String(await ask(owner, 'INFO', 'commandstats')))?.[1])).toBeLessThan(
+    20,
+  );
+  expect(await run(`${deleteAll} ${deleteAll} return {n, redis.call('DBSIZE')}`)).toEqual([keys.length, 1]);
+  expect(await run(`n = redis.call('UNLINK', keys[1]) redis.call('SET', keys[1], 'new') return n`)).toBe(1);
+  expect(await client.call('DBSIZE')).toBe(keys.length + 1);
+  expect(await run(`redis.call('DEL', keys[1], keys[2]) return redis.call('DEL', keys[1])`)).toBe(0);
+  expect(await run(`${deleteAll} error('late')`)).toContain('late');
+  expect(await client.call('KEYS', '*')).toEqual(['other']);
+});
+
 it('says so if it fails part-way, even under pcall, and runs nothing twice or afterwards', async () => {
   await ask(asked, 'CONFIG', 'SET', 'cluster-miss-when-down', 'yes');
   await owner.kill();

@@ -145,7 +145,8 @@ async function runSplit(context: Context): Promise<Answer> {
   server.routing.crossSlot.splitUnits++;
   const own = new OwnConnection(server, client);
   let mayHaveWritten = false;
-  const call = async ({ command: id, args: words, database, protocol }: SplitCall): Promise<Uint8Array | Failure> => {
+  const call = async (asked: SplitCall): Promise<Uint8Array | Failure> => {
+    const { command: id, args: words, database, protocol, isAnswered = false } = asked;
     const command = commandById(id) as Command;
     const args = words.map((word) => Buffer.from(word, 'latin1'));
     const more = command.name === 'scan' && !args.some((arg) => isWord(arg, 'count')) ? ['count', SCAN_COUNT] : [];
@@ -153,7 +154,8 @@ async function runSplit(context: Context): Promise<Answer> {
     const error = errorOf(reply);
     mayHaveWritten ||= error === undefined ? mayWrite(command) : mayFailPartly(command, args, error);
     // As on one server, a script may catch the refusal of its first write for memory.
-    const ends = error !== undefined && isInterruption(error) && (mayHaveWritten || !error.startsWith('OOM '));
+    const ends =
+      error !== undefined && (isAnswered || (isInterruption(error) && (mayHaveWritten || !error.startsWith('OOM '))));
     // A copy of its own size, because the thread would get a copy of the whole pool.
     return ends ? new Failure(error) : new Uint8Array(Buffer.concat(reply as Buffer[]));
   };

@@ -47,6 +47,8 @@ export interface SplitCall {
   readonly args: readonly string[];
   readonly database: number;
   readonly protocol: number;
+  /** The script has been told that this call succeeds (threads/scanned-keys.ts), so any error must end it. */
+  readonly isAnswered?: boolean;
 }
 
 /** A script that runs call by call, on no shard (eval/split.ts). */

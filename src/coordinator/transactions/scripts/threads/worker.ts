@@ -22,6 +22,7 @@ import { Recording } from '../../session/recording.js';
 import { Session } from '../../session/session.js';
 import { attempt, attemptInJournal } from '../attempt.js';
 import { checkLimits, JOB_STEPS } from '../limits.js';
+import type { SplitCall } from '../task.js';
 import { runParts } from '../transaction-parts.js';
 import {
   Control,
@@ -33,6 +34,7 @@ import {
   type ThreadData,
 } from './messages.js';
 import { runRehearsed } from './rehearsal.js';
+import { ScannedKeys } from './scanned-keys.js';
 
 /** Measurements are this part of the limit apart. A script may exceed the limit by as much. */
 const INTERVAL_PART = 1 / 4;
@@ -187,13 +189,32 @@ class Host implements SessionHost, ScriptHost, Supervisor {
   }
 }
 
+const ONE: Reply = { bytes: Buffer.from(':1\r\n'), start: 0, end: 4 };
+
+function sendCall(call: SplitCall): Buffer {
+  checkKilled();
+  const reply = askAcceptor(call);
+  if (!ArrayBuffer.isView(reply)) throw new Abort('killed');
+  return Buffer.from(reply.buffer);
+}
+
+const scanned = new ScannedKeys(sendCall);
+
 class SplitSession extends Session {
-  override call({ id }: Command, words: readonly Argument[], first: number): Reply {
+  override call(command: Command, words: readonly Argument[], first: number): Reply {
     const { database, protocol } = this;
-    checkKilled();
-    const reply = askAcceptor({ type: 'call', command: id, args: words.slice(first).map(String), database, protocol });
-    if (!ArrayBuffer.isView(reply)) throw new Abort('killed');
-    return { bytes: Buffer.from(reply.buffer), start: 0, end: reply.byteLength };
+    const call = {
+      type: 'call',
+      command: command.id,
+      args: words.slice(first).map(String),
+      database,
+      protocol,
+    } as const;
+    if (scanned.defer(command, call)) return ONE;
+    scanned.flush();
+    const bytes = sendCall(call);
+    scanned.noteReply(command, call, bytes);
+    return { bytes, start: 0, end: bytes.length };
   }
 
   /** The connection that runs a search checks its index against the user's rules. */
@@ -204,7 +225,7 @@ class SplitSession extends Session {
 
 function runSplit({ run, maxMemory, maxSteps }: SplitJob): Done {
   heap.begin(maxMemory);
-  const result = attemptInJournal({ run }, splitSession, {
+  const supervisor: ScriptHost & Supervisor = {
     interval: host.interval,
     get maxBytes(): number {
       return heap.nextCheck;
@@ -215,7 +236,14 @@ function runSplit({ run, maxMemory, maxSteps }: SplitJob): Done {
       if (steps > maxSteps) throw new Abort('steps');
     },
     ask: (...question) => host.ask(...question),
-  });
+  };
+  let result = attemptInJournal({ run }, splitSession, supervisor);
+  try {
+    scanned.end();
+  } catch (error) {
+    if (!(error instanceof Abort)) throw error;
+    result = error.reason;
+  }
   return { type: 'done', result, notes: new Uint8Array(0), flushed: undefined, sequence: 0, ms: 0 };
 }
 
