@@ -11,13 +11,26 @@ const MAX_ANCESTORS = 2;
 /** Matches scripts that run this program in the foreground, from `npx ringshard` or a package.json. */
 const FOREGROUND_SCRIPT = /(?:^|&& *)(?:\w+=\S* +)*['"]?ringshard['"]?(?:\s[^&|;]*)?$/;
 
+function isNpmCommand(): boolean {
+  const { npm_package_name: name, npm_lifecycle_event: event, npm_lifecycle_script: script = '' } = process.env;
+  return FOREGROUND_SCRIPT.test(script) || (name === 'ringshard' && event === 'start');
+}
+
+/** Whether npm may pass its signals on to this process. It does so if its shell has replaced itself with this program. */
+export function mayGetSignalsOfNpm(): boolean {
+  try {
+    return isNpmCommand() || readFileSync(`/proc/${process.ppid}/comm`, 'latin1').startsWith('npm ');
+  } catch {
+    return false;
+  }
+}
+
 /**
  * Calls `callback` when npm or its shell exits, if this program is their foreground command. With `survivesHangup`, an
  * exit caused by SIGHUP is ignored unless stdin is a terminal: the user ran nohup to keep this program going.
  */
 export function onNpmGone(callback: () => void, survivesHangup = false): void {
-  const { npm_package_name: name, npm_lifecycle_event: event, npm_lifecycle_script: script = '' } = process.env;
-  if (!FOREGROUND_SCRIPT.test(script) && (name !== 'ringshard' || event !== 'start')) return;
+  if (!isNpmCommand()) return;
   const above = processesAbove();
   let isHungUp = false;
   let isGone = false;

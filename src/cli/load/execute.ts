@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { systemErrorText } from '../../config/error.js';
 import { plainBytes } from '../../config/text/text-file.js';
-import { STOP_SIGNALS } from '../shared/signals.js';
+import { onStopSignal } from '../shared/signals.js';
 import { UsageError } from '../shared/usage-error.js';
 import type { LoadRequest, Output } from './options/request.js';
 import type { TraceOption } from './options/trace-of.js';
@@ -48,15 +48,14 @@ export async function execute(request: Request<'run' | 'sweep' | 'compare'>): Pr
 /** The first Ctrl-C stops the work, which still reports its results. The second exits at once. */
 async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
   const controller = new AbortController();
-  const stop = () => {
+  const unlisten = onStopSignal(() => {
     if (controller.signal.aborted) process.exit(EXIT_INTERRUPTED);
     controller.abort();
-  };
-  for (const signal of STOP_SIGNALS) process.on(signal, stop);
+  });
   try {
     return await work(controller.signal);
   } finally {
-    for (const signal of STOP_SIGNALS) process.off(signal, stop);
+    unlisten();
   }
 }
 

@@ -1,4 +1,9 @@
 /** The signals that ask a command to stop. */
+import { performance } from 'node:perf_hooks';
+import { mayGetSignalsOfNpm } from '../npm-start.js';
+
+/** npm passes a signal on within this time. */
+const FORWARDED_MS = 1000;
 
 /**
  * Windows sends SIGBREAK for Ctrl-Break, and SIGHUP when the console is closed, some seconds before it ends the process
@@ -6,6 +11,24 @@
  */
 export const STOP_SIGNALS: readonly NodeJS.Signals[] =
   process.platform === 'win32' ? ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] : ['SIGINT', 'SIGTERM'];
+
+/**
+ * Calls `handler` once for each request to stop. A terminal or systemd signals both npm and this process, which then gets
+ * npm's copy too. Returns a function that removes the handler.
+ */
+export function onStopSignal(handler: (signal: NodeJS.Signals) => void): () => void {
+  let awaitsCopy: { readonly signal: NodeJS.Signals; readonly since: number } | undefined;
+  const listener = (signal: NodeJS.Signals): void => {
+    const now = performance.now();
+    const isCopy = awaitsCopy?.signal === signal && now - awaitsCopy.since < FORWARDED_MS;
+    awaitsCopy = !isCopy && mayGetSignalsOfNpm() ? { signal, since: now } : undefined;
+    if (!isCopy) handler(signal);
+  };
+  for (const signal of STOP_SIGNALS) process.on(signal, listener);
+  return () => {
+    for (const signal of STOP_SIGNALS) process.off(signal, listener);
+  };
+}
 
 /** Ends this process as if it had not handled one of those signals. Only PID 1 survives this. */
 export function raise(signal: NodeJS.Signals): void {
