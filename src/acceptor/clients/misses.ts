@@ -62,6 +62,13 @@ export class Misses {
     return !isLink && !isInternal && tracking === undefined && watcher === undefined && !name.startsWith(STRICT_READS);
   }
 
+  /** Whether the request may be a lookup that would miss, here or at the node that has forwarded it. */
+  concerns(connection: Connection, command: Command, error: string): boolean {
+    const isForwarded = connection.hops !== 0 && this.#config.current.clusterMissWhenDown;
+    if (!(isForwarded ? error.startsWith('CLUSTERDOWN ') : this.replaces(connection, error))) return false;
+    return connection.isMemcached ? !command.flags.has('write') : MISSES.has(command.name);
+  }
+
   /** The reply that takes the place of `error`, if any does. */
   replyTo(connection: Connection, error: string, command: Command, args: readonly Uint8Array[]): Buffer | undefined {
     if (!this.replaces(connection, error)) return undefined;

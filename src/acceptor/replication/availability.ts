@@ -7,7 +7,7 @@
 
 import type { Flag } from '../../rings/flag.js';
 import type { ConsensusStatus } from '../../rings/messages/consensus.js';
-import { overdueTicks, TROUBLES, type Trouble } from '../../rings/messages/trouble.js';
+import { MISS_WAIT_MS, overdueTicks, TROUBLES, type Trouble } from '../../rings/messages/trouble.js';
 import type { Client } from '../clients/client.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { TrackingParts } from '../clients/tracking/parts.js';
@@ -34,6 +34,9 @@ export class Availability {
   #reviewedAt = 0;
   /** The time for which the consensus thread has run no round. */
   #stuckMs = 0;
+  /** The time for which this node has been down, and the error that its reads get. */
+  #downMs = 0;
+  #readError: string | undefined;
   /** The clients that wait for a stuck thread, with `#stuckMs` when they were first seen to. */
   #waiting = new Map<Client, number>();
 
@@ -65,7 +68,9 @@ export class Availability {
   /** Called periodically, with the machine's monotonic clock. */
   review(now: number): void {
     const isAlive = this.#pulse.take() !== 0 || this.#status === undefined;
-    this.#stuckMs = isAlive ? 0 : this.#stuckMs + Math.min(now - this.#reviewedAt, STEP_MAX_MS);
+    const stepMs = Math.min(now - this.#reviewedAt, STEP_MAX_MS);
+    this.#stuckMs = isAlive ? 0 : this.#stuckMs + stepMs;
+    this.#downMs += stepMs;
     this.#reviewedAt = now;
     this.#update();
     const { stuckError } = this;
@@ -74,13 +79,25 @@ export class Availability {
   }
 
   #update(): void {
+    this.#updateGate();
+    const { config, gate } = this.#server;
+    const { clusterMissWhenDown, clusterAllowReadsWhenDown } = config.current;
+    if (gate.downError === undefined) this.#downMs = 0;
+    // A miss is a wrong answer if the group only elects a leader, so reads wait for longer than writes.
+    const waits = clusterMissWhenDown && !clusterAllowReadsWhenDown && this.#overdueMs + this.#downMs < MISS_WAIT_MS;
+    const error = waits ? undefined : gate.downError;
+    if (error === this.#readError) return;
+    this.#readError = error;
+    this.#reads.setDown(error);
+  }
+
+  #updateGate(): void {
     const { gate, tracking, blocked, log } = this.#server;
     const reason = this.#isDown ? TROUBLES[this.trouble as Trouble] : undefined;
     const downError = reason && `CLUSTERDOWN ${reason}`;
     if (downError === gate.downError) return;
     const wasUp = gate.downError === undefined;
     gate.set({ downError });
-    this.#reads.setDown(downError);
     if (downError === undefined) log.notice('this node takes requests again');
     if (!wasUp) return;
     const action = "check the other nodes, the network and this node's disk";

@@ -73,6 +73,7 @@ import type { Call } from '../blocking/call.js';
 import type { LeaderlessParts } from '../leaderless/leaderless.js';
 import { QuickLeaderless } from '../leaderless/quick.js';
 import { hasKeys, isInvalidation } from '../partition/routing/route-table.js';
+import { awaitLease } from '../request/await-lease.js';
 import { catchUp, seemsFull } from '../request/catch-up.js';
 import { decodeArguments } from '../request/decode-arguments.js';
 import { encodeAnswer, failureOf, measure, wordsOfFrame } from '../request/measure.js';
@@ -345,7 +346,10 @@ export class CommandRouter<Parts extends RouterParts>
     const serve = () => this.#serve(connection, named, resolved, reason);
     const again = () => this.#serveAtOwner(connection, named, resolved, reason);
     // The routes are old ones while the log is replayed.
-    if (gate.isLoading) return serve();
+    if (gate.isLoading) {
+      const waited = reason === LOCAL_QUEUED ? undefined : awaitLease(this.#server, connection, command);
+      return waited?.then((error) => (error === undefined ? again() : refuse(new Failure(error)))) ?? serve();
+    }
     if (reason === LOCAL_QUEUED) {
       const refusal = routing.queueRefusal(client, command, request);
       return refusal === undefined ? serve() : refuse(refusal);

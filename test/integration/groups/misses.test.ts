@@ -5,11 +5,12 @@ import { expect, it, onTestFinished } from 'vitest';
 import { MISSES } from '../../../src/acceptor/clients/misses.js';
 import { commandByName } from '../../../src/config/commands/table.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
+import { QUICK_FAILOVER } from '../../support/cluster/tick.js';
 import { infoField } from '../../support/diskless.js';
 import { ask, Groups, tagIn } from '../../support/groups.js';
 import { binary } from '../../support/memcached-binary.js';
 import { request } from '../../support/raw-client.js';
-import { waitFor } from '../../support/wait.js';
+import { sleep, waitFor } from '../../support/wait.js';
 import { LONG, startCluster, type Three } from '../diskless/support.js';
 
 const [LIVE, LOST] = [0, 1].map(tagIn) as [string, string];
@@ -77,6 +78,52 @@ it('in a group without a quorum, and in one that is gone', LONG, async () => {
   expect((await fetch(urlOf(asked.ports), { method: 'DELETE' })).status).toBe(503);
   await ask(asked, 'CONFIG', 'SET', 'cluster-miss-when-down', 'no');
   await expect(ask(asked, 'MGET', LIVE, LOST)).rejects.toThrow('CLUSTERDOWN');
+});
+
+/**
+ * Suspends `nodes`, and looks LOST up in two protocols once `isNoticed` holds. On a slow machine the nodes may be back too
+ * late, so a miss is right too, but not an early one.
+ */
+async function expectPatience(asked: ClusterNode, nodes: ClusterNode[], isNoticed: () => Promise<boolean>) {
+  const { client, memcached } = asked.ports;
+  await ask(asked, 'SET', LOST, 'value');
+  const since = performance.now();
+  for (const node of nodes) node.stop();
+  await waitFor(isNoticed);
+  const lookups = [talk(client, request('GET', LOST)), talk(memcached, `get ${LOST}\r\n`)];
+  const outcomes = lookups.map((lookup) => lookup.then((reply) => ({ reply, ms: performance.now() - since })));
+  await sleep(200);
+  for (const node of nodes) node.resume();
+  for (const { reply, ms } of await Promise.all(outcomes))
+    expect(reply).toMatch(ms < 4000 ? /\nvalue\r\n/ : /\nvalue\r\n|^\$-1|^END/);
+}
+
+const PATIENT = { ...OPTIONS, ...QUICK_FAILOVER, 'cluster-write-timeout': 5000 };
+
+it('waits for a silent owner, and misses at once when that has lasted', LONG, async () => {
+  const groups = await Groups.start(2, { options: PATIENT });
+  onTestFinished(() => groups.end());
+  const [asked, owner] = [await groups.leader(0), await groups.leader(1)];
+  await expectPatience(asked, [owner], async () => {
+    void ask(asked, 'GET', LOST);
+    await sleep(2800);
+    return true;
+  });
+  owner.stop();
+  // If each of these waited, they would outlast the test.
+  for (let i = 0; i < 100; i++) expect(await ask(asked, 'GET', LOST)).toBeNull();
+  owner.resume();
+  await waitFor(async () => (await ask(asked, 'GET', LOST)) === 'value');
+});
+
+it('waits for a quorum after writes have begun to fail', LONG, async () => {
+  const [a, b, c] = (await startCluster(3, 'peers', PATIENT)).nodes as Three;
+  await expectPatience(a, [b, c], async () => a.output.includes('this node is down'));
+});
+
+it('waits for a lease', LONG, async () => {
+  const [a, b, c] = (await startCluster(3, 3, PATIENT)).nodes as Three;
+  await expectPatience(a, [b, c], async () => (await infoField(a, 'persistence', 'loading')) === '1');
 });
 
 it('on a node without a lease', LONG, async () => {

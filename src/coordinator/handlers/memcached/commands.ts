@@ -17,6 +17,7 @@ import { Failure } from '../../../rings/messages/value.js';
 import type { GroupId } from '../../partition/protocol/map.js';
 import { encodeMemcached, errorAmidValues, isRefusal, trimReply } from '../../partition/routing/memcached-requests.js';
 import type { Diversion } from '../../partition/routing/routing.js';
+import { awaitLease } from '../../request/await-lease.js';
 import { catchUp, seemsFull } from '../../request/catch-up.js';
 import { piecesOf } from '../../request/replies.js';
 import { binaryCommand, refuseBinary, tooLarge } from './binary.js';
@@ -72,7 +73,8 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
     const protocol = acceptor.records.protocol(connection);
     if (command.isRefusedWhenFull && seemsFull(this.parts.server, connection))
       await catchUp(this.parts.server, connection);
-    const early = gate.isLoading || !routing.isDivided ? gate.refusal(command) : undefined;
+    const waited = awaitLease(this.parts.server, connection, command);
+    const early = (waited && (await waited)) ?? this.#refusalOfNode(command);
     if (early !== undefined) return this.#fail(connection, command, args, early);
     if (!(await pauseIsOver(this.parts, connection))) return [];
     while (routing.isDivided) {
@@ -93,6 +95,12 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
     }
     const shard = internal.shardOf(args[0] as Uint8Array);
     return piecesOf(await internal.call(shard, id, args, { protocol })).pieces;
+  }
+
+  /** The refusal that holds wherever the command's keys are. */
+  #refusalOfNode(command: Command): string | undefined {
+    const { gate, routing } = this.parts.server;
+    return gate.isLoading || !routing.isDivided ? gate.refusal(command) : undefined;
   }
 
   #refuseAsBusy(connection: Connection, { command: id, args }: AcceptorRequest): AcceptorReply {

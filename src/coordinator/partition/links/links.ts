@@ -146,7 +146,7 @@ export class Links {
       return socket.once('close', closed);
     } catch (error) {
       this.#noteError(address, error as Error);
-      throw new Unreachable(`${hostPortText(address)}: ${(error as Error).message}`);
+      throw new Unreachable(`${hostPortText(address)}: ${(error as Error).message}`, { cause: error });
     } finally {
       opened();
     }

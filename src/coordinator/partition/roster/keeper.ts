@@ -84,6 +84,7 @@ export class Keeper {
   #seenIn = new Map<GroupId, number>();
   #hasHadGroup = false;
   #isDrained = false;
+  #wantsToStop = false;
   #isStopping = false;
   #hasLeftKeys = false;
   /** The step that is due, and for how many rounds it has been. */
@@ -144,9 +145,35 @@ export class Keeper {
     const { incarnation, contacts } = this;
     const { roster, hasLease } = incarnation;
     if (roster === undefined || !hasLease) return 0;
-    const up = 1 + this.#others.filter((member) => !contacts.isSilent(member) && !contacts.isStopping(member)).length;
+    const up = 1 + this.#running.length;
     const closed = this.#stopped.filter(({ address }) => contacts.failureAt(address)?.isClosed).length;
     return Math.max(up - Math.max(quorumOf(roster), blockingOf(roster) - closed), 0);
+  }
+
+  /** The other members that answer, and have not begun to stop. */
+  get #running(): Member[] {
+    const { contacts } = this;
+    return this.#others.filter((member) => !contacts.isSilent(member) && !contacts.isStopping(member));
+  }
+
+  /** The names of those among them that have been told to stop, and whether that is all of them. */
+  get waitingToStop(): { readonly names: readonly string[]; readonly areAll: boolean } {
+    const { reports } = this.contacts;
+    const running = this.#running;
+    const waiting = running.filter(({ id }) => reports.some(({ self, wantsToStop }) => self.id === id && wantsToStop));
+    return { names: waiting.map(({ name }) => name), areAll: waiting.length === running.length };
+  }
+
+  /** Tells the members that this node will stop once they can spare it. Their replies say whether they have the same wish. */
+  async announceWish(): Promise<void> {
+    this.#wantsToStop = true;
+    await Promise.all(this.#others.map(({ address }) => this.#call(address)));
+  }
+
+  /** For how long members have been silent, up to the length of a lease. An earlier silence has not ended that. */
+  get silentMs(): number {
+    const longest = Math.max(0, ...this.#others.map((member) => this.contacts.silentMs(member)));
+    return Math.min(longest, LEASE_ROUNDS * this.#ports.roundMs);
   }
 
   /** Tells the members that this node stops, so that they do not wait for it. */
@@ -225,6 +252,7 @@ export class Keeper {
       roster,
       isIdle: isIdle && !this.#isDrained && !this.#isStopping,
       listed: this.listed,
+      wantsToStop: this.#wantsToStop,
       isStopping: this.#isStopping,
       hasLeftKeys: this.#hasLeftKeys,
       isFounding: cluster === id && !this.#hasHadGroup,

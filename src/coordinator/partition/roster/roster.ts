@@ -67,6 +67,8 @@ export interface Report extends Holdings {
   /** The nodes that its `join` leads to, and whether it has been told to stop. Earlier releases leave these out. */
   readonly listed?: number;
   readonly isStopping?: boolean;
+  /** The node has been told to stop, and waits until the cluster can spare it. */
+  readonly wantsToStop?: boolean;
   /** It has given its bins away without some of their keys. */
   readonly hasLeftKeys?: boolean;
 }
@@ -126,7 +128,12 @@ const isMessage = shape({
   ...{ self: isMember, options: shape({}), replicas: isCount, cluster: isText, number: isCount },
   ...{ roster: optional(isRoster), isIdle: isFlag, isFounding: isFlag, silent: listOf(isText) },
   ...{ logs: listOf(isGroupId), leads: listOf(isGroupId), home: isText, awaited: listOf(isText), isDrained: isFlag },
-  ...{ listed: optional(isCount), isStopping: optional(isFlag), hasLeftKeys: optional(isFlag) },
+  ...{
+    listed: optional(isCount),
+    wantsToStop: optional(isFlag),
+    isStopping: optional(isFlag),
+    hasLeftKeys: optional(isFlag),
+  },
   proposal: optional(isProposal),
   vote: optional(shape({ ballot: isCount, accepted: optional(isProposal) })),
 });

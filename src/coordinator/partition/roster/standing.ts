@@ -2,8 +2,10 @@
  * One server's part in a cluster without disks: it serves only under its node's lease, tells the roster about its
  * group, and carries out what the roster has decided.
  */
+import { setTimeout as after } from 'node:timers/promises';
 import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
 import { monotonic } from '../../../base/system/clocks.js';
+import { MISS_WAIT_MS } from '../../../rings/messages/trouble.js';
 import type { MembershipParts, OwnGroup } from '../membership/own-group.js';
 import { type ClusterMap, findGroup, type GroupId } from '../protocol/map.js';
 import { checkMap } from '../protocol/parse.js';
@@ -11,6 +13,8 @@ import type { Incarnation } from './incarnation.js';
 import { inherit, unsettledGroups } from './inheritance.js';
 import type { Keeper } from './keeper.js';
 import type { Holdings, Roster } from './roster.js';
+
+const POLL_MS = 10;
 
 export type StandingParts = MembershipParts & Pick<TrackingParts, 'tracking'>;
 
@@ -26,6 +30,9 @@ export class Standing {
   /** Since when the group has waited for silent nodes, although this node has a lease. */
   #waitingSince: number | undefined;
   #isBusy = false;
+  /** While the server is out of service for want of a lease: when that trouble began, on the clock of liveness.ts. */
+  #troubleAt: number | undefined;
+  #service: Promise<void> | undefined;
 
   constructor(parts: StandingParts, own: OwnGroup) {
     this.#parts = parts;
@@ -41,8 +48,25 @@ export class Standing {
     const { gate, tracking } = this.#parts;
     const isFenced = !this.incarnation.mayServe(this.#own.state?.id);
     if (isFenced === gate.isFenced) return;
+    if (!gate.isLoading) this.#troubleAt = this.#own.links.liveness.now() - (this.keeper?.silentMs ?? 0);
     gate.set({ isFenced });
     if (isFenced) tracking.invalidateAll();
+  }
+
+  /** Resolves when this server serves again, or has lacked its lease for too long. Undefined if there is no more time. */
+  awaitService(): Promise<void> | undefined {
+    if (!this.#isAwaited) return undefined;
+    this.#service ??= (async () => {
+      while (this.#isAwaited) await after(POLL_MS, undefined, { ref: false });
+      this.#service = undefined;
+    })();
+    return this.#service;
+  }
+
+  get #isAwaited(): boolean {
+    const { gate, isStopping } = this.#parts;
+    const troubleMs = this.#own.links.liveness.now() - (this.#troubleAt ?? Number.NEGATIVE_INFINITY);
+    return gate.isLoading && troubleMs < MISS_WAIT_MS && !isStopping();
   }
 
   /** Whether the roster has given this group up. */

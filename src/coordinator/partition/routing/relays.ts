@@ -4,10 +4,13 @@
  * While a client's script or transaction is in flight, all its requests take such relays, which keeps them in order.
  */
 import type { Socket } from 'node:net';
+import { setTimeout as after } from 'node:timers/promises';
 import type { User } from '../../../acceptor/acl/user.js';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import type { ConnectionRecords } from '../../../acceptor/connection/connection-records.js';
+import type { Environment } from '../../../acceptor/environment.js';
+import { MISS_WAIT_MS } from '../../../rings/messages/trouble.js';
 import { abort, ticketOf } from '../links/dial.js';
 import type { Links } from '../links/links.js';
 import type { BrokenLink } from '../links/outcomes.js';
@@ -17,8 +20,9 @@ import { Relay, type RelayHost } from './relay.js';
 
 /** A spare relay is closed after this long. */
 const SPARE_MS = 10_000;
+const RETRY_MS = 50;
 
-export interface RelaysOptions extends Pick<RelayHost, 'elapsed' | 'afterTurn'> {
+export interface RelaysOptions extends Pick<RelayHost, 'elapsed' | 'afterTurn'>, Pick<Environment, 'config'> {
   readonly links: Links;
   readonly records: ConnectionRecords;
   /** Called when shared relays have been replaced, so that a client's next requests could overtake its earlier ones. */
@@ -152,8 +156,7 @@ export class Relays {
       elapsed: this.#options.elapsed,
       afterTurn: this.#options.afterTurn,
       protocol: settings[0] as number,
-      connect: async () =>
-        this.#destination(group).isDown ? undefined : this.#connect(group, settings, () => relay.wait),
+      connect: () => this.#connectPatiently(group, settings, relay),
       awaitOutcomes: (socket) => this.#options.links.awaitOutcomes(this.#links.get(socket) as BrokenLink),
       ...(onLongReply && { onLongReply }),
     });
@@ -161,23 +164,55 @@ export class Relays {
     return relay;
   }
 
-  async #connect(group: GroupId, settings: readonly Word[], wait: () => Wait): Promise<Socket | undefined> {
+  /** With `cluster-miss-when-down`, a failure would be taken for missing keys. So it waits for a group that may be back soon. */
+  async #connectPatiently(group: GroupId, settings: readonly Word[], relay: Relay): Promise<Socket | undefined> {
+    const { links, config } = this.#options;
+    const { liveness } = links;
+    const destination = this.#destination(group);
+    const silences = links.nodesOf(group).map((node) => liveness.silentMs(links.addressOf(node)) ?? 0);
+    const troubleAt = liveness.now() - Math.min(MISS_WAIT_MS, ...silences);
+    while (!destination.isDown && !relay.isClosed) {
+      const outcome = await this.#connect(group, settings, () => relay.wait);
+      if (typeof outcome !== 'string') return outcome;
+      if (outcome === 'refused') break;
+      const waits =
+        outcome === 'away' && config.current.clusterMissWhenDown && liveness.now() - troubleAt < MISS_WAIT_MS;
+      if (waits) await after(RETRY_MS, undefined, { ref: false });
+      else destination.isDown = true;
+    }
+    return undefined;
+  }
+
+  /**
+   * Without a socket: a node has `refused` these settings, such as the database, but serves other clients; all nodes are
+   * `gone`; or one is `away`, because it is silent or loads.
+   */
+  async #connect(
+    group: GroupId,
+    settings: readonly Word[],
+    wait: () => Wait,
+  ): Promise<Socket | 'refused' | 'gone' | 'away'> {
     const { links } = this.#options;
-    let isUp = false;
+    let [isRefused, isAway] = [false, false];
     for (const node of links.nodesOf(group)) {
-      if (links.hangs(node)) continue;
+      if (links.hangs(node)) {
+        isAway = true;
+        continue;
+      }
       try {
         const socket = await links.dial(links.addressOf(node), wait, { settings, lendsData: true });
         this.#links.set(socket, { group, node, ticket: ticketOf(socket), led: links.leads(links.addressOf(node)) });
         this.#destination(group).isDown = false;
         return socket;
       } catch (error) {
-        // A node that refuses these settings, such as the database, still serves other clients.
-        isUp ||= (error as Error).message.includes(': ERR ');
+        const { message, cause } = error as Error;
+        isRefused ||= message.includes(': ERR ');
+        isAway ||= (cause as NodeJS.ErrnoException).code !== 'ECONNREFUSED';
       }
     }
-    this.#destination(group).isDown = !isUp;
-    return undefined;
+    if (!isRefused) return isAway ? 'away' : 'gone';
+    this.#destination(group).isDown = false;
+    return 'refused';
   }
 
   /** Replaces the relays to groups whose leader or nodes have changed. */
@@ -222,7 +257,8 @@ export class Relays {
 
   async #probe(group: GroupId, destination: Destination): Promise<void> {
     destination.isProbing = true;
-    (await this.#connect(group, [2, 0, 1], () => 'none'))?.destroy();
+    const outcome = await this.#connect(group, [2, 0, 1], () => 'none');
+    if (typeof outcome !== 'string') outcome.destroy();
     destination.isProbing = false;
   }
 
