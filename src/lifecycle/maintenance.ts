@@ -57,6 +57,7 @@ export class Maintenance {
     this.#checkTolerance = parts.host === undefined ? watchTolerance(parts.server) : () => {};
     this.#checkDisk = watchDisk(parts.server);
     this.#adviseIoThreads = parts.host === undefined && canTransferSockets() ? watchLoad(parts.server) : () => {};
+    if (parts.host === undefined) watchEventFeeds(parts.server);
     this.#timer = new Beat(REVIEW_MS, (dueAt) => this.review(dueAt));
   }
 
@@ -157,6 +158,12 @@ export class Maintenance {
       this.#isReviewingClients = false;
     }
   }
+}
+
+function watchEventFeeds({ config, groups, eventFeeds }: ServerParts): void {
+  groups.onChange(eventFeeds.review);
+  for (const option of ['cluster-keyspace-events', 'notify-keyspace-events'] as const)
+    config.on(option, () => queueMicrotask(eventFeeds.review));
 }
 
 function watchLoad({ config, log, clients }: ServerParts): () => void {

@@ -40,6 +40,8 @@ export class Delivery {
   channel: Name = '';
   /** Set for a pmessage only. */
   pattern: Name | undefined;
+  /** Undefined if the message is for all subscribers. */
+  isForClusterClients: boolean | undefined;
   #run: MessageRun | undefined;
   #from: Uint8Array = NOTHING;
   #start = 0;

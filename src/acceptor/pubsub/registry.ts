@@ -30,8 +30,16 @@ export interface Subscriber extends Receiver {
   readonly subscriptions: Subscriptions;
 }
 
+export interface Audience {
+  /** Sends a byte range to a channel's subscribers. Returns the number of receivers. */
+  publish(channel: Name, from: Uint8Array, start: number, end: number): number;
+}
+
 /** The registry's interface for commands and other protocols. */
-export interface PubSub {
+export interface PubSub extends Audience {
+  /** The subscribers that take this node for the whole cluster, and the others. */
+  readonly plainClients: Audience;
+  readonly clusterClients: Audience;
   /** Returns false if already subscribed. */
   subscribe(subscriber: Subscriber, kind: TopicKind, name: Name): boolean;
   /** Returns false if not subscribed. */
@@ -39,8 +47,6 @@ export interface PubSub {
   unsubscribeAll(subscriber: Subscriber): void;
   /** Like `unsubscribeAll`, in slices. */
   endAll(subscriber: Subscriber): Steps<void>;
-  /** Sends a byte range to a channel's subscribers. Returns the number of receivers. */
-  publish(channel: Name, from: Uint8Array, start: number, end: number): number;
   /** Publishes a run of encoded messages. Returns undefined, sending nothing, if they must go one at a time. */
   publishRun(channel: Name, run: MessageRun): number | undefined;
   /** Like `publish`, for a shard channel. */
@@ -58,6 +64,8 @@ export type Counts = Pick<PubSub, 'names' | 'count' | 'subscribersOf' | 'receive
 export class PubSubRegistry implements PubSub {
   readonly #topics = { channel: new Topics(), pattern: new Topics(), shard: new Topics() } as const;
   readonly #delivery: Delivery;
+  readonly plainClients = this.#only(false);
+  readonly clusterClients = this.#only(true);
 
   constructor(posts: Posts) {
     this.#delivery = new Delivery(posts);
@@ -97,6 +105,17 @@ export class PubSubRegistry implements PubSub {
     const topic = channels.find(channel);
     const direct = topic === 0 ? 0 : channels.deliver(topic, this.#delivery.as('message', channel));
     return patterns.size === 0 ? direct : direct + patterns.sum(this.#deliverIfMatching, channel);
+  }
+
+  #only(clusterClients: boolean): Audience {
+    return {
+      publish: (...message) => {
+        this.#delivery.isForClusterClients = clusterClients;
+        const count = this.publish(...message);
+        this.#delivery.isForClusterClients = undefined;
+        return count;
+      },
+    };
   }
 
   readonly #deliverIfMatching = (topic: number, pattern: Name, channel: Name): number => {

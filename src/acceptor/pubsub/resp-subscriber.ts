@@ -28,6 +28,7 @@ export class RespSubscriber implements Subscriber {
   readonly #posts: Posts;
   /** In RESP3, messages are pushes. */
   isResp3 = false;
+  isClusterClient = false;
   #held: Held | undefined;
 
   constructor(connection: Connection, posts: Posts) {

@@ -32,6 +32,7 @@ const AUDIENCE_MIN = 8;
 export interface Receiver {
   /** Accepts several messages as one encoded text. */
   readonly takesSeveral?: boolean;
+  readonly isClusterClient?: boolean;
   /** Called synchronously for each message. `delivery` is valid only during the call. Must not subscribe or throw. */
   take(delivery: Delivery): void;
 }
@@ -99,6 +100,14 @@ export class Topics {
 
   /** Returns the number of receivers. */
   deliver(topic: Entry, delivery: Delivery): number {
+    const { isForClusterClients } = delivery;
+    if (isForClusterClients !== undefined) {
+      const all = this.#audiences.get(topic) ?? this.#listAudience(topic);
+      return deliverToAll(
+        all.filter(({ isClusterClient = false }) => isClusterClient === isForClusterClients),
+        delivery,
+      );
+    }
     if (this.#topics.get(topic, SUBSCRIBERS) >= AUDIENCE_MIN) {
       return deliverToAll(this.#audiences.get(topic) ?? this.#listAudience(topic), delivery);
     }

@@ -12,6 +12,11 @@ export const FORWARDING = {
     summary: "split: a plain client's transaction or script over several slots runs command by command, not atomically",
     live: true,
   }),
+  'cluster-keyspace-events': effective(oneOf('group', 'all'), {
+    default: 'group',
+    summary: "whose keyspace notifications a plain client gets: those of its node's group, or of all groups",
+    live: true,
+  }),
   'cluster-miss-when-down': effective(boolean(), {
     default: false,
     summary: "a plain client's read of keys whose group cannot be reached is a miss, not an error",

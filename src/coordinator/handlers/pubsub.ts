@@ -14,6 +14,7 @@ import {
 } from '../../acceptor/clients/handler.js';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import { nameOf } from '../../acceptor/clients/tracking/tracking.js';
+import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Name } from '../../acceptor/pubsub/delivery.js';
 import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
@@ -27,8 +28,9 @@ import { CONN_SUBSCRIBED } from '../../engine/layout/connection.js';
 import { Failure } from '../../rings/messages/value.js';
 import { inSlices } from '../request/in-slices.js';
 import type { ClusterParts } from '../topology/parts.js';
+import { isPlainClient } from './partition/everywhere/helpers.js';
 
-type Parts = RequestParts & SchedulingParts & PubSubParts;
+type Parts = Environment & RequestParts & SchedulingParts & PubSubParts;
 
 const NODE_IS_OUT = new Failure('CLUSTERDOWN this node has left its cluster, and gets no messages: use another node');
 
@@ -86,8 +88,8 @@ function countOf({ subscriptions }: RespSubscriber, kind: TopicKind): number {
 /** A request for up to this many topics runs in one step, so that no later PUBLISH overtakes it. */
 const TOPICS_AT_ONCE = 256;
 
-function onTopics(kind: TopicKind, work: (context: CommandContext<Parts>) => Steps<Answer>): Handler<Parts> {
-  const inSteps = inSlices<Parts>(work);
+function onTopics<P extends Parts>(kind: TopicKind, work: (context: CommandContext<P>) => Steps<Answer>): Handler<P> {
+  const inSteps = inSlices<P>(work);
   return (context) => {
     const topics = context.args.length || (context.client.subscriber?.subscriptions[kind].size ?? 0);
     return topics <= TOPICS_AT_ONCE ? atOnce(work(context)) : inSteps(context);
@@ -95,9 +97,10 @@ function onTopics(kind: TopicKind, work: (context: CommandContext<Parts>) => Ste
 }
 
 function subscribing(kind: TopicKind): Handler<Parts & ClusterParts> {
-  const subscribe = onTopics(kind, function* (context) {
+  const subscribe = onTopics<Parts & ClusterParts>(kind, function* (context) {
     const { server, client, connection, command, args } = context;
     const subscriber = subscriberOf(context);
+    subscriber.isClusterClient = !isPlainClient(context);
     const { user } = connection;
     for (const arg of args) {
       yield;
@@ -110,6 +113,7 @@ function subscribing(kind: TopicKind): Handler<Parts & ClusterParts> {
         break;
       }
       server.pubsub.subscribe(subscriber, kind, name);
+      if (!subscriber.isClusterClient) server.eventFeeds.noteSubscription(name);
       subscriber.confirm(command.name, name, countOf(subscriber, kind));
     }
     updateSubscriber(server, client);

@@ -1,6 +1,8 @@
 /** The parts that know the log and the other nodes. */
 
 import type { Replication } from '../../acceptor/replication/replication.js';
+import type { EventFeeds } from '../partition/everywhere/event-feeds.js';
+import type { EventQueues } from '../partition/everywhere/event-queues.js';
 import type { Everywhere } from '../partition/everywhere/everywhere.js';
 import type { Groups } from '../partition/groups.js';
 import type { Routing } from '../partition/routing/routing.js';
@@ -15,6 +17,8 @@ export interface ClusterParts {
   readonly redirects: Redirects;
   readonly groups: Groups;
   readonly everywhere: Everywhere;
+  readonly eventFeeds: EventFeeds;
+  readonly eventQueues: EventQueues;
   readonly sentinelEvents: SentinelEvents;
   readonly routing: Routing;
 }

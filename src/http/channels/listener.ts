@@ -12,6 +12,7 @@ import type { Environment } from '../../acceptor/environment.js';
 import type { Delivery, MessageEncoder, Name } from '../../acceptor/pubsub/delivery.js';
 import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import { type Subscriber, Subscriptions, type TopicKind } from '../../acceptor/pubsub/registry.js';
+import type { ClusterParts } from '../../coordinator/topology/parts.js';
 import { Problem } from '../problem.js';
 import { checkChannel } from './permission.js';
 
@@ -29,7 +30,7 @@ export interface Transport {
 
 /** The part of HttpContext that a listener needs. */
 interface ListenerContext {
-  readonly server: Environment & ClientParts & PubSubParts;
+  readonly server: Environment & ClientParts & PubSubParts & Pick<ClusterParts, 'eventFeeds'>;
   readonly listeners: { scheduleFlush(listener: Listener): void };
 }
 
@@ -59,6 +60,7 @@ export class Listener implements Subscriber {
       throw new Problem(413, `at most ${limit} channels and patterns on one connection (http-batch-limit)`);
     }
     server.pubsub.subscribe(this, kind, name);
+    server.eventFeeds.noteSubscription(name);
   }
 
   /** Whether the user's ACL still permits every subscription. */

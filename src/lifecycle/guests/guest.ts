@@ -74,8 +74,12 @@ export class Guest {
     this.server = server;
     this.#host = host;
     const { groups, notifications, pubsub } = server.parts;
-    // While a guest leads, clients subscribe at its host.
-    notifications.audience = () => (groups.leads ? host.parts.pubsub : pubsub);
+    // While a guest leads, clients subscribe at its host. With `all`, the plain ones get the events through a feed.
+    notifications.audience = () => {
+      if (!groups.leads) return pubsub;
+      const { config, pubsub: ofHost } = host.parts;
+      return config.current.clusterKeyspaceEvents === 'all' ? ofHost.clusterClients : ofHost;
+    };
     groups.standing.keeper = host.parts.groups.standing.keeper;
     groups.standing.incarnation = incarnation;
     groups.onChange(() => tell(server, host));

@@ -31,6 +31,8 @@ import { CommandRouter } from '../../coordinator/handlers/router.js';
 import { Leaderless } from '../../coordinator/leaderless/leaderless.js';
 import { makeBinData } from '../../coordinator/partition/data/index.js';
 import { copyCode } from '../../coordinator/partition/everywhere/code.js';
+import { EventFeeds } from '../../coordinator/partition/everywhere/event-feeds.js';
+import { EventQueues } from '../../coordinator/partition/everywhere/event-queues.js';
 import { Everywhere } from '../../coordinator/partition/everywhere/everywhere.js';
 import { copyIndexes } from '../../coordinator/partition/everywhere/indexes.js';
 import { Relay } from '../../coordinator/partition/everywhere/publish.js';
@@ -191,6 +193,8 @@ export function wire(options: WiringOptions): Wiring {
     cluster,
     groups,
     everywhere: new Everywhere({ ...core, clients, groups }),
+    eventFeeds: new EventFeeds({ ...environment, ...messageParts }, groups),
+    eventQueues: new EventQueues(log, keyNotes),
     sentinelEvents: new SentinelEvents({ ...environment, cluster, pubsub }),
     routing,
     redirects: new Redirects({ config, cluster, groups, clients, records: acceptor.records }),
@@ -240,6 +244,7 @@ export function wire(options: WiringOptions): Wiring {
     tracking.disable(client);
     endWatching(parts, client);
     parts.monitors.set(client, false);
+    parts.eventQueues.end(client);
     if (client.subscriber !== undefined) void parts.slices.run(pubsub.endAll(client.subscriber));
   };
   const configureShards = watchSettings(config, internal, acceptor.engine, {

@@ -9,7 +9,7 @@ export interface NoteReader {
 }
 
 export class KeyNotes {
-  readonly #readers: readonly NoteReader[];
+  #readers: readonly NoteReader[];
   #classes = 0;
   readonly #onClasses: () => void;
 
@@ -22,6 +22,16 @@ export class KeyNotes {
   /** The union of all readers' classes. */
   get classes(): number {
     return this.#classes;
+  }
+
+  /** The reader must have no classes yet. */
+  add(reader: NoteReader): void {
+    this.#readers = [...this.#readers, reader];
+  }
+
+  remove(reader: NoteReader): void {
+    this.#readers = this.#readers.filter((other) => other !== reader);
+    this.update();
   }
 
   /** Call when a reader's `classes` changes. */

@@ -25,7 +25,7 @@ import {
   NOTE_CLASS_SHIFT,
 } from '../../../engine/layout/note.js';
 import type { KeyNote } from '../../../rings/messages/notes.js';
-import type { PubSub } from '../registry.js';
+import type { Audience, PubSub } from '../registry.js';
 import { EVENT_NAMES } from './event-names.js';
 import type { NoteReader } from './key-notes.js';
 
@@ -44,7 +44,7 @@ const counted = (text: string): string => `${text.length}:${text}`;
  *
  * `channels` has letters of FIELD_CHANNELS.
  */
-function publishFields(pubsub: Pick<PubSub, 'publish'>, channels: string, note: KeyNote): void {
+function publishFields(pubsub: Audience, channels: string, note: KeyNote): void {
   const event = EVENT_NAMES.get(note.event ^ ((CLASS_FIELDS | CLASS_HASH) << NOTE_CLASS_SHIFT)) as string;
   const [key = '', ...names] = stringsOf(note.key as Uint8Array);
   const fields = names.map(counted).join(',');
@@ -108,7 +108,7 @@ export class KeyspaceNotifications implements NoteReader {
   /** Classes of events that are published. */
   classes = 0;
   /** Where they are published. */
-  audience: () => Pick<PubSub, 'publish'>;
+  audience: () => Audience;
 
   constructor(pubsub: PubSub) {
     this.audience = () => pubsub;
@@ -125,15 +125,18 @@ export class KeyspaceNotifications implements NoteReader {
   }
 
   note(note: KeyNote): void {
-    if (note.event >> NOTE_CLASS_SHIFT === CLASS_FIELDS) publishFields(this.audience(), this.#fieldChannels, note);
-    else this.#publishKey(note);
+    this.publish(note, this.audience());
   }
 
-  #publishKey({ event: number, database, key: bytes }: KeyNote): void {
+  publish(note: KeyNote, audience: Audience): void {
+    if (note.event >> NOTE_CLASS_SHIFT === CLASS_FIELDS) publishFields(audience, this.#fieldChannels, note);
+    else this.#publishKey(note, audience);
+  }
+
+  #publishKey({ event: number, database, key: bytes }: KeyNote, pubsub: Audience): void {
     const event = EVENTS.get(number);
     if (event === undefined || bytes === undefined) return;
     const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    const pubsub = this.audience();
     if (this.#byKey) {
       const channel = `__keyspace@${database}__:${key.toString('latin1')}`;
       pubsub.publish(channel, event.bytes, 0, event.bytes.length);

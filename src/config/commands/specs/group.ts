@@ -24,6 +24,7 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
   },
   subcommand('drain', -3, 'node [how: UNDO | REPLACE | FORCE]', 'Makes the cluster do without a node, or keep it after all. With REPLACE, a new node is awaited. FORCE allows too few zones.'),
   subcommand('enter', 3, 'group', "Hands this connection over to this node's guest of a group.", ADMIN),
+  subcommand('events', 4, 'group classes:integer', "Between nodes: waits for this group's next key events."),
   subcommand('fence', -3, 'group...', 'Between nodes without disks: ends all moves from and to lost groups.'),
   subcommand('forget', -3, 'group [how: HERE | CHECK]', "Gives up a lost group and its keys. With HERE, this node's group takes its bins. CHECK only fails if this node reaches the group."),
   subcommand('gossip', -3, 'digest [map] [ages]', 'Between nodes: exchanges maps and reports.', ADMIN),

@@ -4,12 +4,13 @@ import { type Answer, type CommandContext, type Handlers, wrapHandlers } from '.
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { PubSubParts } from '../../../acceptor/pubsub/parts.js';
+import { LOADING } from '../../../acceptor/scheduling/gate.js';
 import type { StatsParts } from '../../../acceptor/stats/parts.js';
 import { Failure, OK, Verbatim } from '../../../rings/messages/value.js';
 import type { LeaderlessParts } from '../../leaderless/leaderless.js';
 import { parseJoinRequest } from '../../partition/membership/join-protocol.js';
 import { parseOrigin } from '../../partition/membership/seniority.js';
-import { parseGroupId } from '../../partition/protocol/parse.js';
+import { parseCount, parseGroupId } from '../../partition/protocol/parse.js';
 import { SYNTAX_ERROR } from '../../request/arguments.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import { inCluster, refuseWithoutDisks } from '../cluster/helpers.js';
@@ -56,6 +57,15 @@ async function forget({ server, words }: Context): Promise<Answer> {
   return OK;
 }
 
+/** A member that has left its group, or is cut off from it, would have no events. */
+async function events({ server, client, words, isQueued }: Context): Promise<Answer> {
+  const { groups, cluster, eventQueues } = server;
+  if (isQueued) throw SYNTAX_ERROR;
+  const isMember = parseGroupId(words[0] as string) === groups.state?.id && cluster.status?.isRemoved === false;
+  if (!isMember || cluster.status?.isDown === true) throw new Failure(LOADING);
+  return eventQueues.take(client, parseCount(words[1] as string));
+}
+
 /** GROUP JOIN, ORIGIN, DRAIN and FORGET. */
 const MEMBER_HANDLERS: Handlers<ClusterParts & Environment> = {
   'group|drain': drain,
@@ -84,6 +94,7 @@ function failureOf(error: unknown): Failure {
 
 export const GROUP_HANDLERS = inCluster(
   reporting({
+    'group|events': events,
     ...KEY_HANDLERS,
     ...LINK_HANDLERS,
     ...MAP_HANDLERS,

@@ -5,8 +5,12 @@ import type { Environment } from '../../../../acceptor/environment.js';
 import type { ClusterParts } from '../../../topology/parts.js';
 
 /** Whether the client takes this node for the whole partitioned cluster. */
-export function speaksToAll({ server, client, connection }: CommandContext<ClusterParts & Environment>): boolean {
-  if (!server.groups.isPartitioned || client.isLink || client.isClusterAware) return false;
+export function speaksToAll(context: CommandContext<ClusterParts & Environment>): boolean {
+  return context.server.groups.isPartitioned && isPlainClient(context);
+}
+
+export function isPlainClient({ server, client, connection }: CommandContext<Environment>): boolean {
+  if (client.isLink || client.isClusterAware) return false;
   return connection.socket.inProcess === true || server.config.current.clusterRedirect !== 'always';
 }
 

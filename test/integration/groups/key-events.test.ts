@@ -1,0 +1,82 @@
+/** `cluster-keyspace-events`: whose key events a subscriber gets. */
+import { expect, it, onTestFinished } from 'vitest';
+import type { ClusterNode } from '../../support/cluster/node.js';
+import { ask, statusOf } from '../../support/groups.js';
+import { plain } from '../../support/raw-client.js';
+import { waitFor } from '../../support/wait.js';
+import { fill, KEYS, LONG, runAll, startCluster, type Three } from '../diskless/support.js';
+
+const CHANNEL = '__keyevent@0__:set';
+const ADVICE = 'cluster-keyspace-events all';
+const ALL = [...KEYS].sort();
+
+/** Returns a list to which the key of each event is added. */
+async function subscribe(node: ClusterNode, ...greeting: string[]) {
+  const client = await node.open();
+  onTestFinished(() => client.close());
+  if (greeting.length !== 0) await client.call(...greeting);
+  await client.call('SUBSCRIBE', CHANNEL);
+  const keys: string[] = [];
+  void (async () => {
+    for (;;) keys.push((plain(await client.reply()) as string[])[2] as string);
+  })().catch(() => {});
+  return keys;
+}
+
+/** Sets all KEYS once, and returns their events. Other keys show when all feeds work, and when the events have arrived. */
+async function eventsOfRound(node: ClusterNode, keys: string[]): Promise<string[]> {
+  const marks = KEYS.map((key) => `mark:${key}`);
+  const hasMarks = async (round: string) => {
+    await runAll(
+      node,
+      marks.map((key) => ['SET', `${round}${key}`, '']),
+    );
+    return marks.every((key) => keys.includes(`${round}${key}`));
+  };
+  const round = `${performance.now()}`;
+  await waitFor(() => hasMarks(`before${round}`));
+  const from = keys.length;
+  await fill(node, 'value');
+  await waitFor(() => hasMarks(`after${round}`));
+  return keys
+    .slice(from)
+    .filter((key) => KEYS.includes(key))
+    .sort();
+}
+
+it('gives a plain client those of all groups on request, also after a restart of their node', LONG, async () => {
+  const cluster = await startCluster(3, 1);
+  const [a, b, c] = cluster.nodes as Three;
+  await ask(a, 'CONFIG', 'SET', 'notify-keyspace-events', 'E$');
+  const own = await subscribe(a, 'CLUSTER', 'SLOTS');
+  expect(a.output).not.toContain(ADVICE);
+  const all = await subscribe(a);
+  await subscribe(a);
+  await waitFor(() => a.output.includes(ADVICE));
+
+  await ask(a, 'CONFIG', 'SET', 'cluster-keyspace-events', 'all');
+  expect(await eventsOfRound(b, all)).toEqual(ALL);
+  const ofGroup = own.filter((key) => KEYS.includes(key));
+  expect(ofGroup.length).toBeGreaterThan(0);
+  expect(ofGroup.length).toBeLessThan(KEYS.length / 2);
+
+  await c.terminate();
+  expect(await eventsOfRound(b, all)).toEqual(ALL);
+  await (await cluster.heal()).settle();
+  expect(await eventsOfRound(b, all)).toEqual(ALL);
+  expect(a.output.split(ADVICE)).toHaveLength(2);
+
+  await ask(a, 'CONFIG', 'SET', 'cluster-keyspace-events', 'group');
+  await waitFor(async () => !String(await ask(b, 'CLIENT', 'LIST')).includes('group|events'));
+});
+
+it('gives each event once where a guest leads', LONG, async () => {
+  const options = { 'notify-keyspace-events': 'E$', 'cluster-keyspace-events': 'all', 'replace-after': 0 };
+  const cluster = await startCluster(4, 3, options);
+  const [lost, ...others] = cluster.nodes as [ClusterNode, ...Three];
+  const subscribers = await Promise.all(others.map((node) => subscribe(node)));
+  await lost.kill();
+  await waitFor(async () => (await statusOf(others[0])).groups.every(({ isUp, leader }) => isUp && leader !== lost.id));
+  await cluster.ready(others);
+  for (const keys of subscribers) expect(await eventsOfRound(others[0], keys)).toEqual(ALL);
+});
