@@ -17,8 +17,8 @@ spec:
       labels:
         app.kubernetes.io/name: ringshard
     spec:
-      # A pod that stops hands its keys over within --shutdown-timeout.
-      terminationGracePeriodSeconds: 70
+      # After its preStop hook, a pod hands its keys over within --shutdown-timeout.
+      terminationGracePeriodSeconds: 75
       automountServiceAccountToken: false
       securityContext:
         runAsNonRoot: true
@@ -116,6 +116,11 @@ spec:
               port: http
             periodSeconds: 2
             timeoutSeconds: 2
+          # The Service sends new connections for a moment after a pod is deleted.
+          lifecycle:
+            preStop:
+              exec:
+                command: [sleep, "5"]
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

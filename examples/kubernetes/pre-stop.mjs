@@ -10,6 +10,8 @@ import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
+/** The Service sends new connections for a moment after a pod is deleted. */
+const SERVICE_MS = 5000;
 const TRIES = 5;
 const PAUSE_MS = 2000;
 const ANSWER_MS = 3000;
@@ -39,6 +41,7 @@ function drain() {
   if (status !== 0) throw new Error(`${POD_NAME} was not drained`);
 }
 
+await sleep(SERVICE_MS);
 for (let tries = 1; ; tries++) {
   try {
     const pods = await wantedPods();

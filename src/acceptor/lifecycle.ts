@@ -12,6 +12,9 @@ export interface Lifecycle {
   readonly socketPath: () => string | undefined;
   /** The number of connections of each running I/O thread. */
   readonly ioThreads: () => readonly number[];
+  /** The server has been told to stop. It may still serve. */
+  readonly isLeaving: () => boolean;
+  /** The shutdown has begun. */
   readonly isStopping: () => boolean;
   /** How many shards were restarted, and how many emptied, after a crash. */
   readonly recoveries: () => Recoveries;
@@ -35,6 +38,8 @@ export interface ShutdownOptions {
   readonly isForced?: boolean;
   /** Do not wait for clients. */
   readonly isHurried?: boolean;
+  /** First wait for load balancers and for the cluster (lifecycle/linger.ts), unless it is hurried. */
+  readonly lingers?: boolean;
 }
 
 export interface Address {

@@ -1,13 +1,13 @@
 /**
- * Handles the signals that stop a server. The first starts a graceful shutdown (shutdown.ts). A second one exits without
- * waiting for clients, but only repeated SIGINTs interrupt a save.
+ * Handles the signals that stop a server. The first starts a graceful shutdown (shutdown.ts). A second one ends a wait
+ * before that, or else exits without waiting for clients. Only repeated SIGINTs interrupt a save.
  */
 
 import type { Logger } from '../base/logger/index.js';
 import type { Config } from '../config/index.js';
 import type { Server } from '../lifecycle/server.js';
 import { EXIT_RUNTIME } from './fail.js';
-import { STOP_SIGNALS } from './shared/signals.js';
+import { onStopSignal } from './shared/signals.js';
 
 export interface StopSignalsOptions {
   readonly config: () => Config;
@@ -26,7 +26,7 @@ export class StopSignals {
 
   constructor(options: StopSignalsOptions) {
     this.#options = options;
-    for (const signal of STOP_SIGNALS) process.on(signal, () => this.#onSignal(signal));
+    onStopSignal((signal) => this.#onSignal(signal));
   }
 
   /** Enables graceful shutdown. Without a server, a signal exits at once. */
@@ -42,6 +42,8 @@ export class StopSignals {
     } else if (!this.#server.isStopping) {
       const { shutdownOnSigint, shutdownOnSigterm } = config();
       this.stop(`Received ${signal}`, signal === 'SIGINT' ? shutdownOnSigint : shutdownOnSigterm);
+    } else if (this.#server.hurry()) {
+      log.warning(`Received ${signal} again: stopping without waiting`);
     } else if (!this.#server.isPersisting) {
       log.warning(`Received ${signal} again: ending at once`);
       exit(EXIT_RUNTIME);
@@ -68,7 +70,7 @@ export class StopSignals {
     log.notice(`${why}: finishing what was received`);
     const isForced = flags.includes('force');
     const saves = flags.includes('save') ? { saves: true } : flags.includes('nosave') ? { saves: false } : {};
-    void server.stop({ ...saves, isForced, isHurried: flags.includes('now') }).then((problem) => {
+    void server.stop({ ...saves, isForced, isHurried: flags.includes('now'), lingers: true }).then((problem) => {
       if (server.isStopping) {
         if (problem !== undefined) log.warning(`The data was not saved: ${problem}`);
         log.notice('Bye');

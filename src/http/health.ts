@@ -30,10 +30,10 @@ export function readiness(server: Parts, noLeader = false): Health {
 }
 
 export function statusOf(
-  { isStopping, gate, cluster, groups }: Lifecycle & SchedulingParts & ClusterParts,
+  { isLeaving, gate, cluster, groups }: Lifecycle & SchedulingParts & ClusterParts,
   noLeader = false,
 ): string {
-  if (isStopping() || groups.membership.isStopping) return 'stopping';
+  if (isLeaving()) return 'stopping';
   if (gate.isTooSmall) return 'too small';
   if (gate.isBroken) return 'log failed';
   if (cluster.trouble === 'disk hangs') return cluster.trouble;

@@ -31,6 +31,8 @@ const CHECK_MS = 1000;
 const MAX_HEADERS = 100;
 /** How often shutdown checks for unfinished responses. */
 const DRAIN_POLL_MS = 5;
+/** A client that has kept its connection is taken to be at work for this long. */
+const BUSY_MS = 500;
 const TOO_MANY = 'HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nRetry-After: 1\r\nContent-Length: 0\r\n\r\n';
 const ENDING = 'the server is ending';
 
@@ -70,6 +72,8 @@ export class HttpService {
   #connections = 0;
   maxConnections = Number.POSITIVE_INFINITY;
   #isUnref = false;
+  /** The acceptor's time at the last response that has kept its connection open. */
+  #keptAt = Number.NEGATIVE_INFINITY;
   #addresses: readonly Address[] = [];
   #secureAddresses: readonly Address[] = [];
   #upstashAddresses: readonly Address[] = [];
@@ -202,6 +206,7 @@ export class HttpService {
           fail(error);
         }
       },
+      keepsAlive: () => this.#keepsAlive(),
       handOver: detachHandlers(listener),
     };
   }
@@ -239,12 +244,26 @@ export class HttpService {
     const { socket } = req;
     // Nobody would learn the outcome, and before Node.js 24 the response would never close.
     if (socket.destroyed || socket.writableEnded) return;
+    // The requests that are queued behind this one are still answered.
+    if (res.shouldKeepAlive && !this.#keepsAlive() && this.#last.get(socket) === res) res.shouldKeepAlive = false;
     this.#open.set(res, protocol);
     res.once('close', () => {
       this.#open.delete(res);
       if (this.#last.get(socket) === res) this.#last.delete(socket);
     });
     protocol.serve(req, res).catch((error: unknown) => this.#fail(error, req, res, protocol));
+  }
+
+  /** A server that stops ends each connection with a response, because a close between two requests may fail the second. */
+  #keepsAlive(): boolean {
+    if (this.#server.isLeaving()) return false;
+    this.#keptAt = this.#server.acceptor.time;
+    return true;
+  }
+
+  /** Whether clients that are at work may have connections that a response has yet to end. */
+  get hasBusyConnections(): boolean {
+    return this.#connections !== 0 && this.#server.elapsed() - this.#keptAt < BUSY_MS;
   }
 
   #fail(error: unknown, { method, url }: HttpRequest, res: HttpResponse, protocol: Protocol): void {

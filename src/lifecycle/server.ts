@@ -22,6 +22,7 @@ import { ServerClock } from './clock.js';
 import { type Durability, guestOrigin, type LogOrigin } from './durability/durability.js';
 import { LogSwitch } from './durability/log-switch.js';
 import { StoredData } from './durability/stored-data.js';
+import { linger } from './linger.js';
 import { Listeners } from './listeners.js';
 import { Maintenance, type MaintenanceParts } from './maintenance.js';
 import { hashKey, makeMemories } from './memories.js';
@@ -92,7 +93,9 @@ export class Server {
   /** Makes a pending `start` reject. */
   #onEndedEarly: (reason: Error) => void = () => {};
   /** The server has been told to stop, but still serves. */
-  #isHandingOver = false;
+  #stillServes = false;
+  /** Set while the server lingers. */
+  #lingering: { isCut: boolean } | undefined;
   #stopping: Promise<string | undefined> | undefined;
 
   /** Starts a server; rejects when an address can't be listened on, or there is too little memory. */
@@ -331,7 +334,8 @@ export class Server {
       ioThreads: () => listeners().threads.sizes,
       socketPath: () => listeners().socketPath,
       tlsAddresses: () => listeners().tlsAddresses,
-      isStopping: () => this.isStopping && !this.#isHandingOver,
+      isLeaving: () => this.isStopping,
+      isStopping: () => this.isStopping && !this.#stillServes,
       recoveries: () => this.supervisor,
       shutDown: (how) => this.#endBySelf(0, undefined, how),
       abortShutDown: () => this.#shutdown.abort(),
@@ -430,6 +434,7 @@ export class Server {
    */
   stop(how: ShutdownOptions = {}): Promise<string | undefined> {
     const earlier = this.#stopping;
+    if (how.isHurried === true || how.lingers !== true) this.hurry();
     if (earlier !== undefined && how.isForced === true) {
       return earlier.then((problem) => (this.isStopping ? problem : this.stop(how)));
     }
@@ -437,17 +442,40 @@ export class Server {
     return this.#stopping;
   }
 
+  /** Ends the lingering, and makes the stop a hurried one. Returns false if the server does not linger. */
+  hurry(): boolean {
+    if (this.#lingering === undefined) return false;
+    this.#lingering.isCut = true;
+    return true;
+  }
+
   get #hasRoster(): boolean {
     return this.#options.guestOf === undefined && this.parts.groups.standing.keeper !== undefined;
   }
 
-  async #stop(how: ShutdownOptions): Promise<string | undefined> {
-    const { save, shutdownTimeout } = this.#options.config.current;
-    const { executor } = this.parts;
-    const began = performance.now();
-    this.#isHandingOver = this.#hasStarted && this.#hasRoster;
-    if (this.#isHandingOver) await leaveRoster(this.parts, how.isHurried === true ? 0 : shutdownTimeout * 1000);
-    this.#isHandingOver = false;
+  async #stop(asked: ShutdownOptions): Promise<string | undefined> {
+    const { shutdownTimeout, shutdownDelay } = this.#options.config.current;
+    const { executor, cluster } = this.parts;
+    let how = asked;
+    let began = performance.now();
+    this.#stillServes = this.#hasStarted;
+    if (
+      this.#hasStarted &&
+      how.lingers === true &&
+      how.isHurried !== true &&
+      (cluster.isEnabled || shutdownDelay !== 0)
+    ) {
+      const lingering = { isCut: false };
+      this.#lingering = lingering;
+      const usedMs = await linger(this.parts, this.#http, () => lingering.isCut);
+      began = performance.now() - usedMs;
+      this.#lingering = undefined;
+      if (lingering.isCut) how = { ...how, isHurried: true };
+    }
+    if (this.#hasStarted && this.#hasRoster)
+      await leaveRoster(this.parts, how.isHurried === true ? 0 : shutdownTimeout * 1000 - (performance.now() - began));
+    this.#stillServes = false;
+    const { save } = this.#options.config.current;
     const leftMs = Math.max(shutdownTimeout * 1000 - (performance.now() - began), 0);
     executor.long.stop(shutdownTimeout * SCRIPT_GRACE_MS);
     await Promise.all([this.#logSwitch.settle(), this.#options.guests?.stop()]);
@@ -467,6 +495,7 @@ export class Server {
     this.#options.placement?.close();
     this.parts.groups.close();
     this.parts.routing.close();
+    this.parts.eventFeeds.close();
     this.#unwatchBudget();
     await executor.close();
     await this.#pool.stop();

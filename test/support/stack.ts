@@ -106,6 +106,7 @@ export class Stack {
         runId: '0'.repeat(40),
         addresses: () => [{ host: '127.0.0.1', port: 6379 }],
         tlsAddresses: () => [],
+        isLeaving: () => false,
         isStopping: () => false,
         recoveries: () => ({ restarts: 0, emptied: 0 }),
         shutDown: needsServer,

@@ -16,6 +16,12 @@ export const PROCESS = {
     unit: 'seconds',
     live: true,
   }),
+  'shutdown-delay': effective(integer(0, INT_MAX), {
+    default: 0,
+    summary: 'time for which a server goes on serving after it is told to stop, while /readyz fails',
+    unit: 'seconds',
+    live: true,
+  }),
   'shutdown-on-sigint': shutdownFlags('SIGINT'),
   'shutdown-on-sigterm': shutdownFlags('SIGTERM'),
 };

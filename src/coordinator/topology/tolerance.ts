@@ -24,6 +24,48 @@ export function toleratedFailures({ groups, cluster: { status } }: Parts): numbe
   return spare.length === 0 ? 0 : Math.max(Math.min(...spare), 0);
 }
 
+/**
+ * Whether some keys are served now, but would not be without this node, and a missing node could change that. Fewer than three
+ * nodes never have one to spare. Of the nodes without disks that are told to stop, the first by name goes first.
+ */
+export function isIndispensable({ groups, cluster: { status } }: Parts): boolean {
+  const { standing, membership, map } = groups;
+  if (status === undefined || membership.hasLeft) return false;
+  const { keeper } = standing;
+  if (keeper === undefined) return isLastOfQuorum(groups, status, [], (members) => members);
+  const { roster, hasLease } = keeper.incarnation;
+  const { names, areAll } = keeper.waitingToStop;
+  if (roster === undefined || !hasLease || roster.size < 3 || areAll) return false;
+  const ahead = names.filter((name) => name < status.id);
+  if (keeper.toleratedFailures <= ahead.length) return true;
+  // A node without a disk is no member of its groups while it is away.
+  return isLastOfQuorum(groups, status, ahead, () => Math.min(map?.replicas ?? 0, roster.size));
+}
+
+/** `sizeOf` gives the number of nodes that a group with so many members is meant to have. */
+function isLastOfQuorum(
+  groups: Parts['groups'],
+  { id, peers, quorum }: NonNullable<Parts['cluster']['status']>,
+  leaving: readonly string[],
+  sizeOf: (members: number) => number,
+): boolean {
+  const needed = Math.max(quorum.write, quorum.election);
+  const isLast = (voters: readonly string[], least: number, size: number): boolean => {
+    const working = voters.filter((name) => !leaving.includes(name));
+    return size >= 3 && working.length < size && working.length === least && working.includes(id);
+  };
+  const view = groups.view();
+  if (view === undefined) {
+    const connected = peers.flatMap((peer) => (peer.isVoter && peer.isConnected ? peer.id : []));
+    return isLast(connected, needed, sizeOf(peers.length));
+  }
+  return view.groups.some(({ id: group, bins, nodes }) => {
+    const least = group === groups.state?.id ? needed : majorityOf(nodes.filter(({ isVoter }) => isVoter).length);
+    const working = workingVoters(nodes).map(({ name }) => name);
+    return bins.length !== 0 && isLast(working, least, sizeOf(nodes.length));
+  });
+}
+
 /** Returns a check to call periodically. It is silent for a cluster that is not meant to survive a failure. */
 export function watchTolerance(parts: Parts & Environment): () => void {
   const { groups, cluster, log, elapsed } = parts;

@@ -30,6 +30,8 @@ export interface PlainPort {
   readonly connections: Set<PlainConnection>;
   takes(method: string, url: string): boolean;
   serve(res: PlainResponse): void;
+  /** Call for each response after which the client wants to keep its connection. Returns whether it may. */
+  keepsAlive(): boolean;
   /** Makes `node:http` serve the socket. */
   handOver(socket: Socket): void;
 }
@@ -67,6 +69,8 @@ export class PlainConnection implements Outlet {
   /** The client has closed its sending side. */
   #isInputEnded = false;
   #isHandedOver = false;
+  /** The response says `Connection: close`. */
+  #isLast = false;
   #patience: NodeJS.Timeout | undefined;
   #idle: NodeJS.Timeout | undefined;
 
@@ -130,9 +134,9 @@ export class PlainConnection implements Outlet {
   #start({ method, url, fields }: Head, wholeBody: Buffer): void {
     clearTimeout(this.#patience);
     this.#patience = undefined;
-    const { httpVersion, headers, rawHeaders, keepsAlive } = fields;
+    const { httpVersion, headers, rawHeaders } = fields;
     const req = { method, url, httpVersion, headers, rawHeaders, socket: this.#socket, complete: true, wholeBody };
-    this.#response = new PlainResponse(req, this, keepsAlive ? this.#keepAlive : undefined);
+    this.#response = new PlainResponse(req, this);
     this.#port.serve(this.#response);
   }
 
@@ -148,6 +152,12 @@ export class PlainConnection implements Outlet {
     else this.#socket.resume();
   }
 
+  keepAlive(): string | undefined {
+    // The requests that have arrived are still answered.
+    this.#isLast = !this.#head?.fields.keepsAlive || (!this.#port.keepsAlive() && this.#unread === NOTHING);
+    return this.#isLast ? undefined : this.#keepAlive;
+  }
+
   send(bytes: Uint8Array): boolean {
     if (this.#isOpen) this.#output.write(bytes);
     return this.#output.writableLength === 0;
@@ -155,7 +165,7 @@ export class PlainConnection implements Outlet {
 
   ended(): void {
     if (!this.#response?.writableEnded || this.#output.writableNeedDrain || !this.#isOpen) return;
-    if (!this.#head?.fields.keepsAlive || (this.#isInputEnded && this.#unread === NOTHING)) {
+    if (this.#isLast || (this.#isInputEnded && this.#unread === NOTHING)) {
       this.#socket.destroySoon();
       return;
     }

@@ -9,6 +9,8 @@ const NOTHING: Buffer = Buffer.alloc(0);
 export interface Outlet {
   /** Returns false if the socket still needs the bytes. */
   send(bytes: Uint8Array): boolean;
+  /** Call once, for the head. Returns the value of `Keep-Alive`, unless this is the connection's last response. */
+  keepAlive(): string | undefined;
   /** The last bytes have been passed to `send`. */
   ended(): void;
 }
@@ -38,18 +40,15 @@ export class PlainResponse implements HttpResponse {
   readonly req: PlainRequest;
   writableEnded = false;
   readonly #outlet: Outlet;
-  readonly #keepAlive: string | undefined;
   #status = 0;
   #last = NOTHING;
   #preset: Map<string, string> | undefined;
   /** Kept until they leave with the first part of the body. */
   #headers: ResponseHeaders | undefined;
 
-  /** `keepAlive` is the value of that header, unless this is the connection's last response. */
-  constructor(req: PlainRequest, outlet: Outlet, keepAlive: string | undefined) {
+  constructor(req: PlainRequest, outlet: Outlet) {
     this.req = req;
     this.#outlet = outlet;
-    this.#keepAlive = keepAlive;
   }
 
   get headersSent(): boolean {
@@ -89,8 +88,9 @@ export class PlainResponse implements HttpResponse {
     } else for (const name of Object.keys(headers)) this.#addHeader(output, name, `${headers[name]}`);
     if (this.#preset !== undefined) for (const [name, value] of this.#preset) output.line(name, value);
     output.line('Date', currentDate());
-    output.line('Connection', this.#keepAlive === undefined ? 'close' : 'keep-alive');
-    if (this.#keepAlive !== undefined) output.line('Keep-Alive', this.#keepAlive);
+    const keepAlive = this.#outlet.keepAlive();
+    output.line('Connection', keepAlive === undefined ? 'close' : 'keep-alive');
+    if (keepAlive !== undefined) output.line('Keep-Alive', keepAlive);
     output.line('', '');
   }
 

@@ -16,7 +16,7 @@ function states({ status = {}, down = [], groups = [], figures = {}, ...more }: 
   const server = {
     elapsed: () => 60_000,
     since: 0,
-    isStopping: () => false,
+    isLeaving: () => false,
     config: { current: { maxmemory: 100, maxmemoryPolicy: 'noeviction', maxclients: 10, leaderlessMaxmemory: 100 } },
     gate: {},
     saves: { isOk: true },

@@ -41,6 +41,7 @@ async function shutdown({ server, words }: CommandContext<Parts>): Promise<Answe
     ...(options.has('save') || options.has('nosave') ? { saves: options.has('save') } : {}),
     isForced: options.has('force'),
     isHurried: options.has('now'),
+    lingers: true,
   });
   return new Failure('ERR Errors trying to SHUTDOWN. Check logs.');
 }

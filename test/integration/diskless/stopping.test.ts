@@ -1,0 +1,84 @@
+/** What a node does between SIGTERM and its shutdown. */
+import { once } from 'node:events';
+import { Agent, get, type IncomingMessage } from 'node:http';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { expect, it, onTestFinished } from 'vitest';
+import { Cluster } from '../../support/cluster/cluster.js';
+import type { ClusterNode } from '../../support/cluster/node.js';
+import { isReady } from '../../support/diskless.js';
+import { ask } from '../../support/groups.js';
+import { waitFor } from '../../support/wait.js';
+import { distinctAt, fill, LONG, startCluster, type Three } from './support.js';
+
+/** A wait that used its time up would outlast the test. */
+const PATIENT = { 'shutdown-timeout': 3600 };
+const WAITS = 'cannot spare this node yet';
+
+it('serves through shutdown-delay, is not ready, and ends HTTP connections with a response', LONG, async () => {
+  const [node] = (await startCluster(3, 1, { 'shutdown-delay': 3600 })).nodes as Three;
+  await ask(node, 'SET', 'key', 'value');
+  const agent = new Agent({ keepAlive: true });
+  onTestFinished(() => agent.destroy());
+  const headerOf = async (path: string) => {
+    const [response] = (await once(get({ port: node.ports.http, path, agent }), 'response')) as [IncomingMessage];
+    await text(response);
+    return `${response.statusCode} ${response.headers.connection}`;
+  };
+  // The second request is not a plain one.
+  const headers = () => Promise.all(['/v1/keys/key', '/livez'].map(headerOf));
+  expect(await headers()).toEqual(['200 keep-alive', '200 keep-alive']);
+
+  node.process.signal('SIGTERM');
+  await waitFor(async () => !(await isReady(node)));
+  expect(await headers()).toEqual(['200 close', '200 close']);
+  expect(await ask(node, 'INCR', 'count')).toBe(1);
+  const socket = connect(node.ports.http, '127.0.0.1');
+  socket.write('GET /v1/keys/key HTTP/1.1\r\nHost: localhost\r\n\r\n'.repeat(3));
+  expect((await text(socket)).match(/(?<=Connection: )\S+/g)).toEqual(['keep-alive', 'keep-alive', 'close']);
+
+  node.process.signal('SIGTERM');
+  expect(await node.ended()).toBe(0);
+});
+
+it.each([1, 3])('a second node waits for the first, and no key is lost (%i copies)', LONG, async (replicas) => {
+  const [a, b, c] = (await startCluster(3, replicas, PATIENT)).nodes as Three;
+  await fill(a, 'kept');
+  await b.terminate();
+  const stopped = c.terminate();
+  await waitFor(() => c.output.includes(WAITS));
+  expect([await distinctAt(c), await isReady(c)]).toEqual([['kept'], false]);
+  b.start();
+  await stopped;
+  expect([await distinctAt(a), await distinctAt(b)]).toEqual([['kept'], ['kept']]);
+});
+
+it('of two nodes that are told together one waits, until all are told', LONG, async () => {
+  const [a, b, c] = (await startCluster(3, 1, PATIENT)).nodes as Three;
+  await fill(a, 'kept');
+  const stopped = [b, c].map((node) => node.terminate());
+  await Promise.race(stopped);
+  await waitFor(() => (b.output + c.output).includes(WAITS));
+  expect(await distinctAt(a)).toEqual(['kept']);
+  await Promise.all([a.terminate(), ...stopped]);
+});
+
+it('a node with a disk waits for the quorum, and warns when its time is up', LONG, async () => {
+  const cluster = await Cluster.start(3, PATIENT, false);
+  onTestFinished(() => cluster.end());
+  const [a, b, c] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
+  const isMissed = async (node: ClusterNode) => String(await ask(node, 'INFO', 'raft')).includes('connected=0');
+  await b.terminate();
+  await waitFor(() => isMissed(c));
+  const stopped = c.terminate();
+  await waitFor(() => c.output.includes(WAITS));
+  b.start();
+  await stopped;
+
+  await waitFor(() => isMissed(a));
+  await ask(a, 'CONFIG', 'SET', 'shutdown-timeout', '1');
+  await a.terminate();
+  expect(a.output).toContain('stops although the cluster cannot spare it');
+  // Without a quorum there is nothing left to wait for.
+  await b.terminate();
+});
