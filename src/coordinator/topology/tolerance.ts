@@ -11,16 +11,36 @@ const CHECKS_AFTER_START = 30;
 
 type Parts = Pick<ClusterParts, 'groups' | 'cluster'>;
 
-export function toleratedFailures({ groups, cluster: { status } }: Parts): number {
-  // Without disks, a lost group is replaced, so only the roster counts.
-  if (groups.standing.keeper !== undefined) return groups.standing.keeper.toleratedFailures;
-  if (status === undefined) return 0;
+/** A group with keys: its number of members, the names of its working voters, and how many of those it needs. */
+interface Quorum {
+  readonly members: number;
+  readonly working: readonly string[];
+  readonly needed: number;
+}
+
+function quorumsOf({ groups, cluster: { status } }: Parts): Quorum[] {
+  if (status === undefined) return [];
   const { id, peers, quorum } = status;
-  const needed = Math.max(quorum.write, quorum.election);
-  const spare = groups.view()?.groups.flatMap(({ id: group, bins, nodes }) => {
-    const least = group === groups.state?.id ? needed : majorityOf(nodes.filter(({ isVoter }) => isVoter).length);
-    return bins.length === 0 ? [] : workingVoters(nodes).length - least;
-  }) ?? [peers.filter((peer) => peer.isVoter && (peer.isConnected || peer.id === id)).length - needed];
+  const own = Math.max(quorum.write, quorum.election);
+  const view = groups.view();
+  if (view === undefined) {
+    const working = peers.flatMap((peer) => (peer.isVoter && (peer.isConnected || peer.id === id) ? peer.id : []));
+    return [{ members: peers.length, working, needed: own }];
+  }
+  return view.groups
+    .filter(({ bins }) => bins.length !== 0)
+    .map(({ id: group, nodes }) => ({
+      members: nodes.length,
+      working: workingVoters(nodes).map(({ name }) => name),
+      needed: group === groups.state?.id ? own : majorityOf(nodes.filter(({ isVoter }) => isVoter).length),
+    }));
+}
+
+export function toleratedFailures(parts: Parts): number {
+  const { keeper } = parts.groups.standing;
+  // Without disks, a lost group is replaced, so only the roster counts.
+  if (keeper !== undefined) return keeper.toleratedFailures;
+  const spare = quorumsOf(parts).map(({ working, needed }) => working.length - needed);
   return spare.length === 0 ? 0 : Math.max(Math.min(...spare), 0);
 }
 
@@ -28,42 +48,27 @@ export function toleratedFailures({ groups, cluster: { status } }: Parts): numbe
  * Whether some keys are served now, but would not be without this node, and a missing node could change that. Fewer than three
  * nodes never have one to spare. Of the nodes without disks that are told to stop, the first by name goes first.
  */
-export function isIndispensable({ groups, cluster: { status } }: Parts): boolean {
-  const { standing, membership, map } = groups;
-  if (status === undefined || membership.hasLeft) return false;
+export function isIndispensable(parts: Parts): boolean {
+  const { standing, membership, map } = parts.groups;
+  const id = parts.cluster.status?.id;
+  if (id === undefined || membership.hasLeft) return false;
   const { keeper } = standing;
-  if (keeper === undefined) return isLastOfQuorum(groups, status, [], (members) => members);
+  if (keeper === undefined) return quorumsOf(parts).some((quorum) => isLastOf(quorum, id));
   const { roster, hasLease } = keeper.incarnation;
   const { names, areAll } = keeper.waitingToStop;
   if (roster === undefined || !hasLease || roster.size < 3 || areAll) return false;
-  const ahead = names.filter((name) => name < status.id);
+  const ahead = names.filter((name) => name < id);
   if (keeper.toleratedFailures <= ahead.length) return true;
   // A node without a disk is no member of its groups while it is away.
-  return isLastOfQuorum(groups, status, ahead, () => Math.min(map?.replicas ?? 0, roster.size));
+  const members = Math.min(map?.replicas ?? 0, roster.size);
+  return quorumsOf(parts).some(({ working, needed }) =>
+    isLastOf({ members, working: working.filter((name) => !ahead.includes(name)), needed }, id),
+  );
 }
 
-/** `sizeOf` gives the number of nodes that a group with so many members is meant to have. */
-function isLastOfQuorum(
-  groups: Parts['groups'],
-  { id, peers, quorum }: NonNullable<Parts['cluster']['status']>,
-  leaving: readonly string[],
-  sizeOf: (members: number) => number,
-): boolean {
-  const needed = Math.max(quorum.write, quorum.election);
-  const isLast = (voters: readonly string[], least: number, size: number): boolean => {
-    const working = voters.filter((name) => !leaving.includes(name));
-    return size >= 3 && working.length < size && working.length === least && working.includes(id);
-  };
-  const view = groups.view();
-  if (view === undefined) {
-    const connected = peers.flatMap((peer) => (peer.isVoter && peer.isConnected ? peer.id : []));
-    return isLast(connected, needed, sizeOf(peers.length));
-  }
-  return view.groups.some(({ id: group, bins, nodes }) => {
-    const least = group === groups.state?.id ? needed : majorityOf(nodes.filter(({ isVoter }) => isVoter).length);
-    const working = workingVoters(nodes).map(({ name }) => name);
-    return bins.length !== 0 && isLast(working, least, sizeOf(nodes.length));
-  });
+/** Whether the group lacks a member, and would lose its quorum without this one. */
+function isLastOf({ members, working, needed }: Quorum, id: string): boolean {
+  return members >= 3 && working.length < members && working.length === needed && working.includes(id);
 }
 
 /** Returns a check to call periodically. It is silent for a cluster that is not meant to survive a failure. */

@@ -22,6 +22,8 @@ type ByName = Map<string, Set<Later>>;
 export class WriteQueue {
   readonly #byKey: ByName = new Map();
   readonly #byTag: ByName = new Map();
+  /** By key, its latest write. The earlier ones already know that another has followed. */
+  readonly #latest = new Map<string, Later>();
   readonly #waiting = new Fifo<() => void>();
   readonly #quickMs: number;
   #running = 0;
@@ -49,8 +51,11 @@ export class WriteQueue {
     earlier: Promise<unknown> | undefined,
     act: (later: Later) => Promise<T>,
   ): Promise<T> {
-    for (const other of this.#byKey.get(String(key)) ?? []) other.hasWrittenKey = true;
+    const name = String(key);
+    const previous = this.#latest.get(name);
+    if (previous !== undefined) previous.hasWrittenKey = true;
     const later = { hasWrittenKey: false, hasRemovedKey: false, hasInvalidatedTag: false };
+    this.#latest.set(name, later);
     const unlist = [list(this.#byKey, key, later), ...tags.map((tag) => list(this.#byTag, tag, later))];
     if (earlier !== undefined) await earlier;
     if (this.#running < this.#limit) this.#running++;
@@ -60,6 +65,7 @@ export class WriteQueue {
       return await act(later);
     } finally {
       for (const remove of unlist) remove();
+      if (this.#latest.get(name) === later) this.#latest.delete(name);
       this.#end(performance.now() - began);
     }
   }

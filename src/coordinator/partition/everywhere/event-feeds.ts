@@ -26,7 +26,6 @@ export class EventFeeds {
   readonly #running = new Set<GroupId>();
   /** The groups whose refusal is in the server log. */
   readonly #refusing = new Set<GroupId>();
-  #hasAdvised = false;
   #isClosed = false;
 
   constructor(parts: Parts, groups: Groups) {
@@ -92,10 +91,9 @@ export class EventFeeds {
   /** Call for each channel or pattern to which a plain client subscribes. */
   noteSubscription(name: string): void {
     const { config, log } = this.#parts;
-    if (this.#hasAdvised || !EVENT_CHANNEL.test(name) || config.current.clusterKeyspaceEvents === 'all') return;
+    if (!EVENT_CHANNEL.test(name) || config.current.clusterKeyspaceEvents === 'all') return;
     if (this.#otherGroups.length === 0) return;
-    this.#hasAdvised = true;
-    log.warning("A plain client has subscribed to key events, and gets only those of this node's group", {
+    log.warningOnce("A plain client has subscribed to key events, and gets only those of this node's group", {
       action: "set 'cluster-keyspace-events all', unless it subscribes at a node of each group",
     });
   }
