@@ -31,7 +31,7 @@ export function memoryStats(server: RequestParts & StatsParts): MemoryStats {
   };
 }
 
-/** Sums an engine value over all shards, reading each as an unsigned 32-bit integer. */
-export function sumOfShards({ ports }: RequestParts, of: (exports: EngineExports) => number): number {
-  return ports.reduce((total, { engine }) => total + (of(engine.exports) >>> 0), 0);
+/** Sums an engine value over all shards. One that can reach 2^31 must be an f64: JavaScript reads a u32 as signed. */
+export function sumOfShards({ ports }: Pick<RequestParts, 'ports'>, of: (exports: EngineExports) => number): number {
+  return ports.reduce((total, { engine }) => total + of(engine.exports), 0);
 }

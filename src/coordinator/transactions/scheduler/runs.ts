@@ -10,6 +10,7 @@ import type { Environment } from '../../../acceptor/environment.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import { atOnce } from '../../../acceptor/scheduling/slices.js';
 import { runWork } from '../../../acceptor/scheduling/work.js';
+import { sumOfShards } from '../../../acceptor/stats/memory-stats.js';
 import { commandId } from '../../../config/commands/table.js';
 import { DISK_LOADS } from '../../../engine/layout/disk.js';
 import type { BlockingParts } from '../../blocking/blocking.js';
@@ -35,7 +36,7 @@ export class Runs {
     const { config } = server;
     this.#server = server;
     if (config.current.diskCache === 0) return;
-    const loads = (): number => server.ports.reduce((sum, { engine }) => sum + engine.exports.diskCount(DISK_LOADS), 0);
+    const loads = (): number => sumOfShards(server, (exports) => exports.diskCount(DISK_LOADS));
     this.diskWaits = new DiskWaits(() => config.current.diskCacheTimeout, loads);
   }
 
