@@ -7,8 +7,8 @@
  *
  *   for each slot   u16 the bytes of its stub, or 0 if it has no record | for each file, u16 the epoch of that record
  */
-import { GAIN, INDEX_BYTES, Stub, STUB_SHARE } from "../disk/stub";
-import { flagsOf, HAS_EXTENSION, storedLength, TYPE_HASH, TYPE_STRING, typeOf, valueField } from "../keyspace/item";
+import { GAIN, INDEX_BYTES, STUB_SHARE, stubSizeFor } from "../disk/stub";
+import { flagsOf, HAS_EXTENSION, storedLength, TYPE_HASH, TYPE_STRING, typeOf } from "../keyspace/item";
 import { CURVE_FILE_BYTES, CURVE_FILES, CURVE_SMALLEST_FILE } from "../layout/curve";
 import { RECORD_MAX } from "../layout/disk";
 import { PAGE } from "../layout/memory";
@@ -89,7 +89,7 @@ export function enterFiles(slot: u32, item: usize): void {
     store<u16>(epochAt(slot, file), fileAt(file).epoch);
     append(file, bytes);
   }
-  store<u16>(stubAt(slot), min(stubBytes(item) + INDEX_BYTES, 0xffff));
+  store<u16>(stubAt(slot), min(stubSizeFor(item) + INDEX_BYTES, 0xffff));
   countStubInFiles(slot, 1);
 }
 
@@ -114,15 +114,10 @@ function epochsPerMemory(file: u32): f32 {
   return <f32>EPOCHS / <f32>(CURVE_SMALLEST_FILE << file);
 }
 
-@inline
-function stubBytes(item: usize): u32 {
-  return <u32>(valueField(item) - item + offsetof<Stub>());
-}
-
 /** 0 if the file would not take the value. The rarer reasons of disk/spill.ts are left out. */
 function recordBytes(item: usize): u32 {
   const weight = weightOfItem(item);
-  if (weight < GAIN * stubBytes(item) || weight > RECORD_MAX) return 0;
+  if (weight < GAIN * stubSizeFor(item) || weight > RECORD_MAX) return 0;
   if (typeOf(item) == TYPE_STRING) return storedLength(item);
   return typeOf(item) == TYPE_HASH && (flagsOf(item) & HAS_EXTENSION) == 0 ? weight : 0;
 }

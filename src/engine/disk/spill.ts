@@ -30,7 +30,7 @@ import { writeHashRecord } from "./hash-record";
 import { diskAppend, diskIsBehind, diskPlaceOf } from "./host";
 import {
   checksumOf, EXCESS_PAGES_MAX, fingerprintOf, FORM_COMPRESSED, FORM_PACKED, FORM_PLAIN, FORM_TRIE, GAIN, isCold, Stub,
-  stubOf,
+  stubOf, stubSizeFor,
 } from "./stub";
 
 /** A hash is taken apart and built again in one step, of under a millisecond. */
@@ -45,13 +45,12 @@ export function spill(item: usize): bool {
   // The running command or a job may have found the value, and go on with it.
   const s = state();
   if ((s.currentBatch != 0 && keyHash == hash) || (s.hasValueJobs && isKeyHeld(keyHash))) return false;
-  const head = <u32>(valueField(item) - item);
   // A shard evicts most when it is beyond its limit.
   const overdraft = beginOverdraft(0);
-  const fresh = allocateItemWithReserve(head + <u32>offsetof<Stub>());
+  const fresh = allocateItemWithReserve(stubSizeFor(item));
   raiseLimits(-overdraft);
   if (fresh == 0) return false;
-  moveBytes(fresh, item, head);
+  moveBytes(fresh, item, <u32>(valueField(item) - item));
   setFlags(fresh, (flagsOf(item) & ~(TYPE_MASK | SEPARATE | QUEUE_BITS)) | TYPE_STRING | COMPRESSED);
   setInlineLength(fresh, <u32>offsetof<Stub>());
   if (!writeRecord(item, stubOf(fresh))) {
@@ -79,8 +78,7 @@ function lendToReplies(blob: usize): void {
 
 function isWorthSpilling(item: usize): bool {
   if (isCold(item) || keyLength(item) > KEY_MAX || databaseRoot(item).use != USE_LIVE) return false;
-  const stubBytes = <u32>(valueField(item) - item + offsetof<Stub>());
-  if (weightOfItem(item) < GAIN * stubBytes && !state().spillsAll) return false;
+  if (weightOfItem(item) < GAIN * stubSizeFor(item) && !state().spillsAll) return false;
   // An empty string may stand for a lease (keyspace/valueless.ts).
   if (typeOf(item) == TYPE_STRING) return storedLength(item) != 0;
   if (typeOf(item) != TYPE_HASH || (flagsOf(item) & HAS_EXTENSION) != 0) return false;

@@ -57,6 +57,12 @@ export function stubOf(item: usize): Stub {
   return changetype<Stub>(valueField(item));
 }
 
+/** The size of the stub that would take an item's place. */
+@inline
+export function stubSizeFor(item: usize): u32 {
+  return <u32>(valueField(item) - item + offsetof<Stub>());
+}
+
 /** The type that clients see. */
 @inline
 export function typeOfValue(item: usize): u32 {

@@ -70,7 +70,7 @@ export function loadCommand(): void {
   integer(replaced);
 }
 
-/** Call once a record's key is stored in the current database. A load that overflows then evicts the cold keys. */
+/** Call once a record's key is stored in the current database. A load that overflows then evicts the least used keys. */
 export function loadHeat(record: usize, key: usize, keyBytes: u32): void {
   const item = heatOf(record) == 0 ? 0 : findEvenIfExpired(root, key, keyBytes, hashOf(key, keyBytes));
   if (item != 0) restoreHeat(item, heatOf(record));

@@ -23,7 +23,7 @@ export interface BudgetExports {
   compressedValues(): number;
   savedBytes(): number;
   plainCopyBytes(): number;
-  /** Without ownership: stops or resumes the compression of hashes; how much shorter the compressed ones are. */
+  /** Without ownership: sets the kinds of values that stay uncompressed (PLAIN_... bits); what compressing them still saves. */
   keepPlain(kinds: number): void;
   savedOnlyHere(): number;
   /** Without ownership: see engine/compression/serving.ts. */

@@ -53,8 +53,13 @@ export async function backUp(
   directory: string,
   onBytes: (bytes: number) => void,
 ): Promise<Result> {
+  const [server, disk] = await Link.use(
+    address,
+    dialer,
+    async (link) => [await link.info('server'), await link.info('diskcache')] as const,
+  );
   // The snapshot of another server may be that of one shard, and would pass for all keys.
-  if (!(await Link.use(address, dialer, (link) => link.info('server'))).has('ringshard_version'))
+  if (!server.has('ringshard_version'))
     throw new Error("this server is not ringshard: 'ringshard export' writes its keys to a file");
   makeDirectory(directory);
   if (listDirectory(directory).length !== 0)
@@ -66,7 +71,6 @@ export async function backUp(
   };
   for (const signal of STOP_SIGNALS) process.once(signal, onSignal);
   try {
-    const disk = await Link.use(address, dialer, (link) => link.info('diskcache'));
     return { ...(await backup.run()), hasColdKeys: Number(disk.get('disk_cache_keys')) > 0 };
   } catch (error) {
     backup.remove();
