@@ -1,5 +1,4 @@
 /** The parts of the published figures. Each is one run of another benchmark, and is stored in `<name>.json` here. */
-import { CASES, caseOf, ONE_NODE_MODES, ONE_NODE_ROWS } from './rows.js';
 
 export interface Part {
   /** The benchmark's folder, and its arguments. */
@@ -9,10 +8,6 @@ export interface Part {
   /** It runs on the current LTS of Node.js, whichever runs bench:figures. */
   readonly isOnLts?: boolean;
 }
-
-const HEADLINES = ONE_NODE_ROWS.filter(({ isOnLts }) => isOnLts)
-  .flatMap((row) => ONE_NODE_MODES.map((mode) => caseOf(mode, row)))
-  .filter((name) => CASES.includes(name));
 
 /**
  * Without a log, no rewrites have to fit into the run. The rate is one that each server keeps up with on the single core
@@ -28,15 +23,12 @@ const OF_ONE_NODE = {
   curve: { command: 'cache --curve' },
   disk: { command: 'disk', size: '--traces .cache/traces' },
   requests: { command: 'requests --rows plain,log', size: '--requests 64000' },
-  'lts-real': { ...REAL, command: `${REAL.command} --servers redis,valkey,ringshard`, isOnLts: true },
-  'lts-requests': { command: `requests --rows ${HEADLINES.join()}`, size: '--requests 64000', isOnLts: true },
   threads: { command: 'threads', size: '--rounds 3 --requests 50000', isOnLts: true },
   shards: { command: 'shards' },
   protocols: {
     command: 'protocols --only memcached,http/keys',
     size: '--reuse --rounds 3 --seconds 1 --warmup 0.5 --keys 1000',
   },
-  types: { command: 'types --only bloom,json --no-redis', size: '--rounds 3 --requests 100000' },
   'json-long': { command: 'types --only json-long --no-redis', size: '--rounds 3' },
   search: { command: 'search' },
   memory: { command: 'requests --rows memory' },
@@ -49,7 +41,6 @@ export const PARTS = {
   storage: { command: 'cluster --storage' },
   overlap: { command: 'cluster --storage --cases overlap' },
   split: { command: 'cluster --storage --cases split' },
-  network: { command: 'network' },
   hits: { command: 'cache --hits', size: '--rounds 7' },
   next: { command: 'cache --next' },
 } satisfies Record<string, Part>;

@@ -13,14 +13,11 @@ export type Mode = 'plain' | 'log' | 'cluster' | 'replicated';
 export interface Row {
   readonly title: string;
   readonly workload: Workload;
-  /** The row is measured on the current LTS of Node.js too. */
-  readonly isOnLts: boolean;
 }
 
-const row = (title: string, name: string, workload: Omit<Workload, 'name'>, isOnLts = false): Row => ({
+const row = (title: string, name: string, workload: Omit<Workload, 'name'>): Row => ({
   title,
   workload: { ...workload, name },
-  isOnLts,
 });
 
 const FLOORED = { hasFloor: true };
@@ -36,16 +33,16 @@ const ZPOPMIN = {
 /** Measured without and with a log. */
 export const REQUEST_ROWS: readonly Row[] = [
   row('GET, one client', 'GET-c1', { ...GET, ...ALONE, ...FLOORED }),
-  row('GET, 50 clients', 'GET-p1', { ...GET, ...SINGLE, ...FLOORED }, true),
-  row('GET, 50 clients, pipeline 16', 'GET-p16', { ...GET, ...PIPELINED }, true),
-  row('SET, one client', 'SET-c1', { ...SET, ...ALONE, ...FLOORED }, true),
-  row('SET, 50 clients', 'SET-p1', { ...SET, ...SINGLE, ...FLOORED }, true),
-  row('SET, 50 clients, pipeline 16', 'SET-p16', { ...SET, ...PIPELINED }, true),
+  row('GET, 50 clients', 'GET-p1', { ...GET, ...SINGLE, ...FLOORED }),
+  row('GET, 50 clients, pipeline 16', 'GET-p16', { ...GET, ...PIPELINED }),
+  row('SET, one client', 'SET-c1', { ...SET, ...ALONE, ...FLOORED }),
+  row('SET, 50 clients', 'SET-p1', { ...SET, ...SINGLE, ...FLOORED }),
+  row('SET, 50 clients, pipeline 16', 'SET-p16', { ...SET, ...PIPELINED }),
   row('LPUSH on one key, 50 clients, pipeline 16', 'LPUSH-p16', { ...LPUSH, ...PIPELINED }),
   row('SADD on one key, 50 clients, pipeline 16', 'SADD-p16', { ...SADD, ...PIPELINED }),
   row('ZPOPMIN on one key, 50 clients, pipeline 16', 'ZPOPMIN-p16', { ...ZPOPMIN, ...PIPELINED }),
   row('EVALSHA, 50 clients', 'EVALSHA-p1', { ...EVALSHA, ...SINGLE }),
-  row('EVALSHA, 50 clients, pipeline 16', 'EVALSHA-p16', { ...EVALSHA, ...PIPELINED }, true),
+  row('EVALSHA, 50 clients, pipeline 16', 'EVALSHA-p16', { ...EVALSHA, ...PIPELINED }),
   row('MULTI, 50 clients, pipeline 16', 'MULTI-p16', MULTI),
 ];
 
@@ -65,7 +62,7 @@ export const PLAIN_RUNS: readonly { readonly data: Data; readonly rows: readonly
   {
     data: LARGE_DATA,
     rows: [
-      row('GET of 16 KiB, 50 clients', 'GET-16k', largeGet(LARGE_DATA, 1 / 10), true),
+      row('GET of 16 KiB, 50 clients', 'GET-16k', largeGet(LARGE_DATA, 1 / 10)),
       row('SET of 16 KiB, 50 clients', 'SET-16k', largeSet(LARGE_DATA, 1 / 10)),
     ],
   },

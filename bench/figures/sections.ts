@@ -2,7 +2,7 @@
 
 import { REDIS_COLUMNS } from '../support/comparison.js';
 import { OURS } from '../support/contestants.js';
-import { countText, formatNumber, formatRatio } from '../support/format.js';
+import { countText, formatNumber } from '../support/format.js';
 import { KEYS } from '../support/workloads.js';
 import { CHART_TITLE } from './chart.js';
 import { diskSection } from './disk-section.js';
@@ -108,15 +108,6 @@ ${requestTable(requests, ONE_NODE_ROWS, ONE_NODE_MODES)}
 The script of EVALSHA has a GET and a SET, and the transaction five of each. Either counts as one request.`;
 }
 
-function ltsSection({ 'lts-real': real, 'lts-requests': requests }: Stored): string {
-  const cells = ['misses', 'missed-bytes', 'cpu', 'p99'].map((id) => fullCell(figureOf(real, id)));
-  return introduced(
-    `## On the current LTS\n\nThe main rows again, on Node.js ${(real ?? requests)?.machine.node}.`,
-    tableOf(['a real cache', 'miss ratio', 'byte miss ratio', 'CPU time', 'p99'], [['random values', ...cells]]),
-    requestTable(requests, ONE_NODE_ROWS, ONE_NODE_MODES),
-  );
-}
-
 function threadsSection({ threads }: Stored): string {
   const rows = Object.entries({ TCP: 'through sockets', TLS: 'through sockets with TLS', saturated: 'saturated' }).map(
     ([id, title]) => [
@@ -133,16 +124,6 @@ CPU time per GET of 50 clients with I/O threads, against ringshard without them.
   );
 }
 
-const TYPE_ROWS = [
-  ['json/JSON.GET', 'json/GET', 'JSON.GET of 1 kB, against GET'],
-  ['json/JSON.SET', 'json/SET', 'JSON.SET of 1 kB, against SET'],
-  ['json/JSON.NUMINCRBY-nested', 'json/JSON.NUMINCRBY', 'JSON.NUMINCRBY in 1 MB of records, against in 1 kB'],
-  ['json/JSON.NUMINCRBY-wide', 'json/JSON.NUMINCRBY', 'the same in an object of 50,000 members'],
-  ['json/JSON.NUMINCRBY-long', 'json/JSON.NUMINCRBY', 'the same in an array of 125,000 numbers'],
-  ['bloom/BF.ADD', 'bloom/SADD', 'BF.ADD, against SADD'],
-  ['bloom/BF.EXISTS', 'bloom/SADD', 'BF.EXISTS, against SADD'],
-] as const;
-
 const JSON_WAIT_ROWS = {
   'SET of 15 MB, records': 'JSON.SET of 15 MB',
   'GET of 15 MB': 'JSON.GET of 15 MB',
@@ -150,26 +131,16 @@ const JSON_WAIT_ROWS = {
   any: 'the worst of all long JSON commands',
 };
 
-function typesSection({ types, 'json-long': long }: Stored): string {
-  const rows = TYPE_ROWS.map(([id, baseId, title]) => {
-    const [own, base] = [id, baseId].map((one) => medianOf(types, `${one}-p16/per-second`));
-    const rate = valueCell(types, `${id}-p16/per-second`);
-    return [title, own && base ? `**${formatRatio(own / base)}x** (${rate})` : '', valueCell(types, `${id}-p16/cpu`)];
-  });
+function jsonSection({ 'json-long': long }: Stored): string {
   const waits = Object.entries(JSON_WAIT_ROWS).map(([id, title]) => [
     title,
     ...['wait', 'time'].map((kind) => valueCell(long, `json-long/${kind}/${id}`)),
   ]);
   return introduced(
-    '## JSON and Bloom filters',
-    introduced(
-      "Here the ratios are to ringshard's own commands, with 50 clients and pipeline 16.",
-      tableOf(['', 'throughput', 'CPU time'], rows),
-    ),
-    introduced(
-      'Long commands run in steps. These figures are without a log: [with one](reference/with-a-log.md), other clients wait for the whole of a long write.',
-      tableOf(['', "others' longest wait", "the command's time"], waits),
-    ),
+    `## Long JSON commands
+
+They run in steps. These figures are without a log: [with one](reference/with-a-log.md), other clients wait for the whole of a long write.`,
+    tableOf(['', "others' longest wait", "the command's time"], waits),
   );
 }
 
@@ -269,21 +240,6 @@ them. Redis waits for a replica only in the row with \`WAIT 1\`, and its replica
 ${requestTable(run, REPLICATED_ROWS, ['replicated'])}`;
 }
 
-function networkSection({ network }: Stored): string {
-  const rows = [...new Set(network?.metrics.map(({ label }) => label))].map((label) => [
-    label.replace(/(.*)-(\d+)ms/, '$2 ms: $1'),
-    ...['leader', 'follower', 'spread'].map((place) => valueCell(network, `${label}/per-second`, place)),
-  ]);
-  return introduced(
-    `## Three nodes with delay
-
-This is the throughput of 30 callers, each with one request or job at a time, when the nodes are far apart. *Mixed* is GET,
-SET and a rate limiter script on one shared connection, and *BullMQ* counts completed jobs
-([method](methods.md#links-with-delay)).`,
-    tableOf(['round trip and load', 'clients at the leader', 'at a follower', 'at all nodes'], rows),
-  );
-}
-
 function librarySection({ hits, next }: Stored): string {
   const hitRows = HIT_CALLERS.map((callers) => [
     countText(callers, 'caller'),
@@ -358,7 +314,7 @@ Without a pipeline the client is often the limit, and CPU time then says more th
 a server. The process that a peer forks to rewrite its log counts only in the real cache.
 
 ${machineText(Object.values(stored))}
-The newer Node.js runs only the sections on the current LTS and on I/O threads.
+The newer Node.js runs only the section on I/O threads.
 
 [The methods](methods.md) say how to run each section's command. \`bench/figures/<part>.json\` has a part's samples, settings,
 machine, date and commit.`;
@@ -374,12 +330,10 @@ const SECTIONS: readonly (readonly [(stored: Stored) => string, ...PartName[]])[
   [memorySection, 'memory'],
   [storageSection, 'storage', 'overlap', 'split'],
   [replicatedSection, 'replicated'],
-  [networkSection, 'network'],
-  [ltsSection, 'lts-real', 'lts-requests'],
   [shardsSection, 'shards'],
   [threadsSection, 'threads'],
   [protocolsSection, 'protocols'],
-  [typesSection, 'types', 'json-long'],
+  [jsonSection, 'json-long'],
   [searchSection, 'search'],
   [librarySection, 'hits', 'next'],
 ];

@@ -25,13 +25,12 @@ it.each(Object.entries<Part>(PARTS))('the benchmark of %s accepts its arguments'
 });
 
 it.runIf(IS_THOROUGH)('the parts fill their rows, and a smoke run stores nothing', { timeout: LIMIT_MS }, async () => {
-  const page = await smokePageOf('types,json-long,search');
-  expect(page.match(/^## .*/gm)).toEqual(['## JSON and Bloom filters', '## Search', '## Method']);
+  const page = await smokePageOf('json-long,search');
+  expect(page.match(/^## .*/gm)).toEqual(['## Long JSON commands', '## Search', '## Method']);
   expect(page.match(/^\| (FLAT|HNSW), .* 100 % \|/gm)).toHaveLength(6);
-  expect(page.match(/x\*\* \(/g)).toHaveLength(7);
   expect(page.match(/^\| [^|]*JSON[^|]* \| [\d.,]+ ms/gm)).toHaveLength(4);
 });
 
 it.runIf(IS_THOROUGH && existsSync(programOf(LTS)))('a part runs on the LTS', { timeout: LIMIT_MS }, async () => {
-  expect(await smokePageOf('lts-real')).toContain(`Node.js v${LTS}.`);
+  expect(await smokePageOf('threads')).toContain(`Node.js v${LTS}.`);
 });

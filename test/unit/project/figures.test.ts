@@ -39,10 +39,10 @@ it('divides the medians, so that a ratio agrees with the figures of ringshard an
 it('names each machine once, and says so if the parts ran on several', () => {
   const on = (cpu: string): Measured => ({ ...measured, machine: { ...measured.machine, cpu } });
   const pageOf = (cpu: string) =>
-    documentsOf({ requests: on('Alpha'), 'lts-requests': on(cpu) }, '')['docs/performance.md'];
+    documentsOf({ requests: on('Alpha'), replicated: on(cpu) }, '')['docs/performance.md'];
   expect(pageOf('Alpha')?.match(/^.*Alpha/gm)).toEqual(['The machine: Alpha']);
   expect(pageOf('Beta')).toMatch(/one of these machines.*\n\n1\. Alpha, .*\n2\. Beta, .*\n\n/);
-  expect(pageOf('Beta')).toContain('on [machine 2](#method) by `npm run bench -- figures --only lts-real,');
+  expect(pageOf('Beta')).toContain('on [machine 2](#method) by `npm run bench -- figures --only replicated`');
 });
 
 it("has a figure for each of the README's nine rows, and changes nothing around them", () => {
