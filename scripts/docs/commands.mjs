@@ -33,13 +33,13 @@ const OWN = /^(cache\..*|delmatch|memory\|curve|bigkeys|hotkeys(\|count)?|ft\._d
 function row(command) {
   const { spec } = command;
   const summary = spec.deprecated ? `${spec.summary} Deprecated: ${spec.deprecated.replacedBy}.` : spec.summary;
-  const cells = [code(command.name.replace('|', ' ').toUpperCase()), code(requestText(command.name, command))];
-  return `| ${[...cells, cell(summary), OWN.test(command.name) ? 'ringshard' : spec.since].join(' | ')} |`;
+  const since = OWN.test(command.name) ? 'ringshard' : spec.since;
+  return `| ${code(requestText(command.name, command))} | ${cell(summary)} | ${since} |`;
 }
 
 /** A container gets a row of its own only if it works without a subcommand, as COMMAND does. */
 function rows(command) {
-  const subcommands = [...command.subcommands.values()];
+  const subcommands = [...command.subcommands.values()].filter(({ name }) => !name.endsWith('|help'));
   return (subcommands.length === 0 || command.arity === -1 ? [command, ...subcommands] : subcommands).map(row);
 }
 
@@ -50,7 +50,7 @@ for (const { name, group } of PUBLIC_COMMANDS) {
 
 function section([group, title]) {
   const commands = PUBLIC_COMMANDS.filter((command) => command.group === group);
-  const head = ['| command | syntax | summary | since |', '| --- | --- | --- | --- |'];
+  const head = ['| command | summary | since |', '| --- | --- | --- |'];
   return [`## ${title}`, '', ...head, ...commands.flatMap(rows), ''].join('\n');
 }
 
@@ -59,7 +59,8 @@ const INTRODUCTION = `# Commands
 <!-- Generated from src/config/commands by \`npm run docs\`: edit the table there. -->
 
 The column "since" gives the version of Redis in which a command appeared, or says "ringshard" if Redis does not have it.
-[The differences](differences.md) list the commands that come from Valkey.
+[The differences](differences.md) list the commands that come from Valkey. A command with subcommands lists them
+with HELP.
 `;
 
 export function commandsPage() {
