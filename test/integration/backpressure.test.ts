@@ -65,7 +65,10 @@ describe('backpressure', () => {
   });
 
   it('closes a client whose pipeline exceeds client-query-buffer-limit, and says so', async () => {
-    const server = await servers.start({ 'client-query-buffer-limit': '1mb' });
+    const server = await servers.start({
+      'client-query-buffer-limit': '1mb',
+      'client-output-buffer-limit': 'normal 0 1gb 2',
+    });
     const [client, other] = [await servers.open(server), await servers.open(server)];
     await expect(expectWholePipeline(client)).rejects.toThrow();
     await waitFor(() => /# closing a client.*without reading.*raise client-query-buffer-limit/.test(server.text));

@@ -171,6 +171,8 @@ export class Clients {
 
   /** Whether a connection is authenticated. */
   isAuthenticated: (connection: Connection) => boolean = () => true;
+  /** The limit on its input that a connection has reached. */
+  inputLimitOf: (connection: Connection) => InputLimit | undefined = () => undefined;
 
   /** Unregisters a closed connection. Idempotent. */
   closed(connection: Connection): void {
@@ -225,7 +227,7 @@ export class Clients {
       const { connection, isGone } = client;
       if (isGone) continue;
       connection.onActive = this.#activate;
-      if (!client.isLink && this.#exceedsOutputLimit(client, now)) this.#closeForOutputLimit(client);
+      if (!client.isLink && this.#exceedsOutputLimit(client, now)) this.#closeForUnreadReplies(client);
       else if (isWorking(connection)) connection.noteActivity();
       for (const { name, willEnd } of connection.closed ? [] : connection.waitReasons)
         debugAssert(willEnd(connection), `something will end a client's wait for ${name}`);
@@ -279,12 +281,17 @@ export class Clients {
     else this.#disconnect(client, reason);
   }
 
-  closeForInputLimit(connection: Connection, limit: InputLimit): void {
-    const client = this.#clients.get(connection);
-    if (client === undefined) return;
+  /** A client at a limit on its input is probably stuck in a write, so that limit is the one to raise. */
+  #closeForUnreadReplies(client: Client): void {
+    const limit = this.inputLimitOf(client.connection);
+    if (limit === undefined) {
+      this.#closeForOutputLimit(client);
+      return;
+    }
     this.inputLimitClosed++;
-    const reason = `it has sent ${connection.unframed.bytes} more bytes without reading its replies`;
+    const reason = `it has sent ${client.connection.unframed.bytes} more bytes without reading its replies`;
     this.#closeAtLimit(client, reason, limit);
+    client.connection.unframed.drop();
   }
 
   /** A client that the server has closed is no longer known, and was reported then. */

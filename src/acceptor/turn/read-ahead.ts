@@ -6,6 +6,8 @@
  * that a client may have waiting therefore grows with the time for which it has taken nothing, and one that reads keeps
  * its backpressure. That time is counted in ticks, which leaves out a pause of the server itself.
  *
+ * A client at a limit is only no longer read: it may have paused. `client-output-buffer-limit` ends a deadlock.
+ *
  * Next: connection/pending-input.ts keeps the input.
  */
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
@@ -21,8 +23,6 @@ const TICK_MS = 10;
 const STALL_TICKS = 2;
 /** What each further tick adds to the input that may wait: 150 MB a second. */
 const TICK_BYTES = 1536 * 1024;
-/** A client at a limit is closed once it has taken nothing for this many ticks. */
-const CLOSE_TICKS = 500;
 /** After this much input has gone, a collection frees its buffers. An idle server would otherwise keep them. */
 const COLLECTED_BYTES = 32 * 1024 ** 2;
 
@@ -32,8 +32,6 @@ export type InputLimit = 'client-query-buffer-limit' | 'client-query-buffer-tota
 export interface ReadAheadOptions {
   readonly inputLimit: () => number;
   readonly inputTotalLimit: () => number;
-  /** Must close the connection. */
-  readonly onInputLimit: (connection: Connection, limit: InputLimit) => void;
   /** Called when a client that takes no replies closes, with requests that have not run. */
   readonly onLostInput: (connection: Connection) => void;
 }
@@ -46,6 +44,8 @@ interface Stall {
   allowed: number;
   /** Its input at the last tick. */
   seen: number;
+  /** The limit that it has reached. */
+  limit?: InputLimit | undefined;
 }
 
 export class ReadAhead {
@@ -96,6 +96,11 @@ export class ReadAhead {
     return connection.unframed.bytes < allowed && this.total.bytes < this.#options.inputTotalLimit();
   }
 
+  /** The limit because of which a client was not read at the last tick. */
+  limitOf(connection: Connection): InputLimit | undefined {
+    return this.#stalls.get(connection)?.limit;
+  }
+
   tick(): void {
     this.#ticks++;
     this.#peakBytes = Math.max(this.#peakBytes, this.total.bytes);
@@ -103,7 +108,6 @@ export class ReadAhead {
       if (isStuck(connection)) this.#review(connection, stall);
       else this.#end(connection, stall);
     }
-    if (this.total.bytes >= this.#options.inputTotalLimit()) this.#closeLargest();
     if (this.#stalls.size !== 0) return;
     clearInterval(this.#timer);
     this.#timer = undefined;
@@ -126,32 +130,12 @@ export class ReadAhead {
     const ticks = this.#ticks - stall.since;
     if (ticks < STALL_TICKS) return;
     const limit = this.#options.inputLimit();
-    if (inputBytes >= limit && ticks >= CLOSE_TICKS) {
-      this.#close(connection, 'client-query-buffer-limit');
-      return;
-    }
+    if (inputBytes >= limit) stall.limit = 'client-query-buffer-limit';
+    else stall.limit = this.total.bytes >= this.#options.inputTotalLimit() ? 'client-query-buffer-total' : undefined;
     const isWatched = stall.allowed !== 0;
     stall.allowed = Math.min((ticks - STALL_TICKS + 1) * TICK_BYTES, limit);
     if (!isWatched) connection.watch(true);
     else if (this.hasRoom(connection)) connection.readOn();
-  }
-
-  /** No client is closed while most of the input belongs to clients that still read: it will shrink. */
-  #closeLargest(): void {
-    let largest: Connection | undefined;
-    let bytes = 0;
-    for (const [connection, { since }] of this.#stalls) {
-      if (connection.unframed.queue === undefined || this.#ticks - since < CLOSE_TICKS) continue;
-      bytes += connection.unframed.queue.bytes;
-      if (connection.unframed.bytes > (largest?.unframed.bytes ?? 0)) largest = connection;
-    }
-    if (largest !== undefined && 2 * bytes >= this.total.bytes) this.#close(largest, 'client-query-buffer-total');
-  }
-
-  #close(connection: Connection, limit: InputLimit): void {
-    this.#stalls.delete(connection);
-    this.#options.onInputLimit(connection, limit);
-    connection.unframed.drop();
   }
 
   #end(connection: Connection, { allowed }: Stall): void {

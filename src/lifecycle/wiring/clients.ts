@@ -24,6 +24,7 @@ export function makeClientParts(
   const users = new Users(config);
   const clients = new Clients(config, users, log, elapsed);
   clients.isAuthenticated = (connection) => (acceptor.records.flags(connection) & CONN_AUTHENTICATED) !== 0;
+  clients.inputLimitOf = (connection) => acceptor.readAhead.limitOf(connection);
   const access = new Access({
     acceptor,
     users,

@@ -117,7 +117,6 @@ export function wire(options: WiringOptions): Wiring {
         error,
       });
     },
-    onInputLimit: (connection, limit) => clients.closeForInputLimit(connection, limit),
     onLostInput: (connection) => clients.reportLostInput(connection),
     onSlow: (note) => noteSlow(note),
     onSignal: (event, view, at) => blocking.signal(event, view, at),

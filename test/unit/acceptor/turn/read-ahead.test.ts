@@ -76,32 +76,31 @@ it.each([
   expect(peak).toBeLessThan(most * MIB);
 });
 
-it('closes a client at its limit, unless it reads now and then', async () => {
-  const stack = new Stack({ clientQueryBufferLimit: '2mb' });
-  const [deaf, slow, short] = [await blocking(stack, 1000), await blocking(stack, 1000), await blocking(stack, 200)];
-  let ticks = 0;
-  await pass(stack, 499, () => ++ticks === 400 && slow.socket.read());
-  expect(deaf.connection.unframed.bytes).toBeLessThan(2.1 * MIB);
-  expect(deaf.socket.isEnded).toBe(false);
-  await pass(stack, 100);
-  expect([deaf, slow, short].map(({ socket }) => socket.isEnded)).toEqual([true, false, false]);
-  expect(stack.parts.clients.inputLimitClosed).toBe(1);
-  expect((await readAll(stack, slow)) === REPLIES.repeat(1000)).toBe(true);
-});
-
-it('closes the largest client when all together are at their limit, and the others go on', async () => {
-  const stack = new Stack({ clientQueryBufferTotal: '8mb' });
-  const large = await blocking(stack, 2000);
+/** Lets time pass for both the read-ahead and the clients' limits. */
+async function passSeconds(stack: Stack, seconds: number): Promise<void> {
   await pass(stack, 20);
-  const small = await blocking(stack, 400);
-  await pass(stack, 400);
-  expect(stack.acceptor.readAhead.total.bytes).toBeLessThan(8.2 * MIB);
-  expect([large.socket.isEnded, small.hasUnsent]).toEqual([false, true]);
-  await pass(stack, 600);
-  expect([large.socket.isEnded, small.socket.isEnded, small.hasUnsent]).toEqual([true, false, false]);
-  expect((await readAll(stack, small)) === REPLIES.repeat(400)).toBe(true);
-  expect(stack.acceptor.readAhead.total.bytes).toBe(0);
-});
+  atOnce(stack.parts.clients.enforceLimits());
+  await pass(stack, seconds * 100 - 20);
+  stack.clock.advance(seconds * 1000);
+  atOnce(stack.parts.clients.enforceLimits());
+}
+
+it.each<StackOptions>([{ clientQueryBufferLimit: '4mb' }, { clientQueryBufferTotal: '8mb' }])(
+  'gives a client at a limit as long to read as any other: %j',
+  async (options) => {
+    const stack = new Stack(options);
+    const [deaf, paused] = [await blocking(stack, 1000), await blocking(stack, 1000)];
+    await passSeconds(stack, 59);
+    expect(stack.acceptor.readAhead.total.bytes).toBeLessThan(8.2 * MIB);
+    expect([deaf.socket.isEnded, paused.socket.isEnded]).toEqual([false, false]);
+    paused.socket.read();
+    await passSeconds(stack, 2);
+    expect([deaf.socket.isEnded, paused.socket.isEnded]).toEqual([true, false]);
+    expect([stack.parts.clients.inputLimitClosed, stack.parts.clients.outputLimitClosed]).toEqual([1, 0]);
+    expect((await readAll(stack, paused)) === REPLIES.repeat(1000)).toBe(true);
+    expect(stack.acceptor.readAhead.total.bytes).toBe(0);
+  },
+);
 
 it('forgets the input of a client that leaves', async () => {
   const stack = new Stack();
