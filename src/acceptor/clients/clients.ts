@@ -21,6 +21,8 @@ const PROTECTED =
 export const TOO_MANY_CLIENTS = 'ERR max number of clients reached';
 /** Output buffer limit for unauthenticated clients, in bytes, as in Redis. */
 const UNAUTHENTICATED_OUTPUT_MAX = 1024;
+/** The time for a client at a limit on its input, where client-output-buffer-limit has none, as in Redis's own files. */
+const DEADLOCK_SECONDS = 60;
 const WARN_EVERY_MS = 10_000;
 /** A connection that has greeted like a node must be a link within this time, and before so many others have greeted. */
 const GREETED_MS = 5000;
@@ -321,7 +323,9 @@ export class Clients {
     if (buffered > UNAUTHENTICATED_OUTPUT_MAX && !this.isAuthenticated(connection)) return true;
     const limit = isListening ? pubsub : normal;
     if (limit.hardBytes > 0 && buffered + connection.heldBytes + replyBytes > limit.hardBytes) return true;
-    return exceedsOutputLimit(output, { pending, buffered, taken }, limit, now);
+    const needsTime = limit.softSeconds === 0 && this.inputLimitOf(connection) !== undefined;
+    const timed = needsTime ? { ...limit, softBytes: 0, softSeconds: DEADLOCK_SECONDS } : limit;
+    return exceedsOutputLimit(output, { pending, buffered, taken }, timed, now);
   }
 }
 

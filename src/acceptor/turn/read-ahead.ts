@@ -6,7 +6,7 @@
  * that a client may have waiting therefore grows with the time for which it has taken nothing, and one that reads keeps
  * its backpressure. That time is counted in ticks, which leaves out a pause of the server itself.
  *
- * A client at a limit is only no longer read: it may have paused. `client-output-buffer-limit` ends a deadlock.
+ * A client at a limit is only no longer read: it may have paused. clients/clients.ts ends a deadlock.
  *
  * Next: connection/pending-input.ts keeps the input.
  */

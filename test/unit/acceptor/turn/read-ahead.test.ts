@@ -85,22 +85,23 @@ async function passSeconds(stack: Stack, seconds: number): Promise<void> {
   atOnce(stack.parts.clients.enforceLimits());
 }
 
-it.each<StackOptions>([{ clientQueryBufferLimit: '4mb' }, { clientQueryBufferTotal: '8mb' }])(
-  'gives a client at a limit as long to read as any other: %j',
-  async (options) => {
-    const stack = new Stack(options);
-    const [deaf, paused] = [await blocking(stack, 1000), await blocking(stack, 1000)];
-    await passSeconds(stack, 59);
-    expect(stack.acceptor.readAhead.total.bytes).toBeLessThan(8.2 * MIB);
-    expect([deaf.socket.isEnded, paused.socket.isEnded]).toEqual([false, false]);
-    paused.socket.read();
-    await passSeconds(stack, 2);
-    expect([deaf.socket.isEnded, paused.socket.isEnded]).toEqual([true, false]);
-    expect([stack.parts.clients.inputLimitClosed, stack.parts.clients.outputLimitClosed]).toEqual([1, 0]);
-    expect((await readAll(stack, paused)) === REPLIES.repeat(1000)).toBe(true);
-    expect(stack.acceptor.readAhead.total.bytes).toBe(0);
-  },
-);
+it.each<StackOptions>([
+  { clientQueryBufferLimit: '4mb' },
+  { clientQueryBufferTotal: '8mb' },
+  { clientQueryBufferLimit: '4mb', clientOutputBufferLimit: 'normal 0 0 0' },
+])('gives a client at a limit as long to read as any other: %j', async (options) => {
+  const stack = new Stack(options);
+  const [deaf, paused] = [await blocking(stack, 1000), await blocking(stack, 1000)];
+  await passSeconds(stack, 59);
+  expect(stack.acceptor.readAhead.total.bytes).toBeLessThan(8.2 * MIB);
+  expect([deaf.socket.isEnded, paused.socket.isEnded]).toEqual([false, false]);
+  paused.socket.read();
+  await passSeconds(stack, 2);
+  expect([deaf.socket.isEnded, paused.socket.isEnded]).toEqual([true, false]);
+  expect([stack.parts.clients.inputLimitClosed, stack.parts.clients.outputLimitClosed]).toEqual([1, 0]);
+  expect((await readAll(stack, paused)) === REPLIES.repeat(1000)).toBe(true);
+  expect(stack.acceptor.readAhead.total.bytes).toBe(0);
+});
 
 it('forgets the input of a client that leaves', async () => {
   const stack = new Stack();
