@@ -7,7 +7,7 @@
  *
  *   for each slot   u16 the bytes of its stub, or 0 if it has no record | for each file, u16 the epoch of that record
  */
-import { GAIN, INDEX_BYTES, STUB_SHARE, stubSizeFor } from "../disk/stub";
+import { INDEX_BYTES, isTooSmallForFile, STUB_SHARE, stubSizeFor } from "../disk/stub";
 import { flagsOf, HAS_EXTENSION, storedLength, TYPE_HASH, TYPE_STRING, typeOf } from "../keyspace/item";
 import { CURVE_FILE_BYTES, CURVE_FILES, CURVE_SMALLEST_FILE } from "../layout/curve";
 import { RECORD_MAX } from "../layout/disk";
@@ -117,7 +117,7 @@ function epochsPerMemory(file: u32): f32 {
 /** 0 if the file would not take the value. The rarer reasons of disk/spill.ts are left out. */
 function recordBytes(item: usize): u32 {
   const weight = weightOfItem(item);
-  if (weight < GAIN * stubSizeFor(item) || weight > RECORD_MAX) return 0;
+  if (isTooSmallForFile(item, weight) || weight > RECORD_MAX) return 0;
   if (typeOf(item) == TYPE_STRING) return storedLength(item);
   return typeOf(item) == TYPE_HASH && (flagsOf(item) & HAS_EXTENSION) == 0 ? weight : 0;
 }

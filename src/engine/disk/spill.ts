@@ -29,8 +29,8 @@ import { addDiskCount } from "./counts";
 import { writeHashRecord } from "./hash-record";
 import { diskAppend, diskIsBehind, diskPlaceOf } from "./host";
 import {
-  checksumOf, EXCESS_PAGES_MAX, fingerprintOf, FORM_COMPRESSED, FORM_PACKED, FORM_PLAIN, FORM_TRIE, GAIN, isCold, Stub,
-  stubOf, stubSizeFor,
+  checksumOf, EXCESS_PAGES_MAX, fingerprintOf, FORM_COMPRESSED, FORM_PACKED, FORM_PLAIN, FORM_TRIE, isCold,
+  isTooSmallForFile, Stub, stubOf, stubSizeFor,
 } from "./stub";
 
 /** A hash is taken apart and built again in one step, of under a millisecond. */
@@ -78,7 +78,7 @@ function lendToReplies(blob: usize): void {
 
 function isWorthSpilling(item: usize): bool {
   if (isCold(item) || keyLength(item) > KEY_MAX || databaseRoot(item).use != USE_LIVE) return false;
-  if (weightOfItem(item) < GAIN * stubSizeFor(item) && !state().spillsAll) return false;
+  if (isTooSmallForFile(item, weightOfItem(item)) && !state().spillsAll) return false;
   // An empty string may stand for a lease (keyspace/valueless.ts).
   if (typeOf(item) == TYPE_STRING) return storedLength(item) != 0;
   if (typeOf(item) != TYPE_HASH || (flagsOf(item) & HAS_EXTENSION) != 0) return false;

@@ -24,7 +24,7 @@ export const FORM_TRIE: u8 = 3;
 /** What a key takes in the index, on average. */
 export const INDEX_BYTES: u32 = 8;
 /** A stub must take at most 1/GAIN of the item's memory. With a short key, that means values from about 200 bytes. */
-export const GAIN: u32 = 4;
+const GAIN: u32 = 4;
 /** Stubs get at most this part of a shard's memory, and of a database's quota. */
 export const STUB_SHARE: f32 = 0.5;
 /** How far the values that requests are using may exceed a shard's memory. */
@@ -61,6 +61,11 @@ export function stubOf(item: usize): Stub {
 @inline
 export function stubSizeFor(item: usize): u32 {
   return <u32>(valueField(item) - item + offsetof<Stub>());
+}
+
+@inline
+export function isTooSmallForFile(item: usize, weight: u32): bool {
+  return weight < GAIN * stubSizeFor(item);
 }
 
 /** The type that clients see. */

@@ -13,7 +13,7 @@
 import { sizeCode } from "../base/size-code";
 import { noteWritten } from "../compression/candidates";
 import { countCompressed, isCompressed, uncountCompressed } from "../compression/value";
-import { countStub, isCold } from "../disk/stub";
+import { countStub, isCold, isTooSmallForFile } from "../disk/stub";
 import { hashOf } from "../index/hash";
 import { databaseRoot } from "../keyspace/databases";
 import {
@@ -36,6 +36,8 @@ import { hasQueues, kindOf, Pool, poolAt, poolOf } from "./pools";
 /** The table of ghosts is reviewed whenever the number of queued items is a multiple of this. */
 const GHOSTS_EVERY: u32 = 64;
 const STALE_MIN: u32 = 1024;
+/** With a disk cache, unused keys that are too small for it stay while their band has less than 1/SPARED_PART of the pool. */
+const SPARED_PART: u64 = 8;
 
 @inline
 function queueOf(item: usize, weight: u32): Fifo {
@@ -278,13 +280,31 @@ function isValid(queue: Fifo, entry: u32): bool {
 /** Dequeues the next item to evict; 0 if the queues are empty. */
 export function nextVictim(pool: Pool): usize {
   const mean = meanWeight(pool);
+  let hasSpared = false;
   while (true) {
     const small = bytesInQueues(pool, false);
     const main = bytesInQueues(pool, true);
     if (small + main == 0) return 0;
-    const victim = examine(pool, drawQueue(pool, isMainNext(pool, small, main), mean));
-    if (victim != 0) return victim;
+    // The main queue may have only keys that are spared.
+    const isMain = hasSpared ? small == 0 : isMainNext(pool, small, main);
+    const victim = examine(pool, drawQueue(pool, isMain, mean));
+    if (victim == 0) continue;
+    if (!state().hasDisk || !spare(pool, victim, small + main)) return victim;
+    hasSpared = true;
   }
+}
+
+/**
+ * Evicting a lock or a counter would lose it, whereas a larger victim only moves to the file. And the values that reads and
+ * moves bring through memory turn it over within seconds. Returns whether the victim is back in the main queue.
+ */
+function spare(pool: Pool, victim: usize, poolBytes: u64): bool {
+  const weight = weightOfItem(victim);
+  // Not all bands can be below this part, so `nextVictim` ends.
+  if (SPARED_PART < <u64>BANDS) ERROR("All keys could be spared.");
+  if (!isTooSmallForFile(victim, weight) || (queueFor(pool, true, weight).bytes + weight) * SPARED_PART >= poolBytes) return false;
+  enqueue(victim, MAIN, 0, weight, true);
+  return isQueued(flagsOf(victim));
 }
 
 /** Dequeues the oldest item, and returns it if it has not been used. Otherwise it goes to the main queue. */

@@ -88,6 +88,23 @@ it('writes a value that has come back again only if it has changed', async () =>
   expect(new Set(ends)).toEqual(new Set([bulk('edit')]));
 });
 
+it.each(['allkeys-lru', 'allkeys-lfu'])('keeps locks while values pass through memory: %s', async (policy) => {
+  const stack = newCache({ maxmemoryPolicy: policy } as StackOptions);
+  const [keys, locks] = [names('k', 5000), names('lock', 100)];
+  await fill(stack, keys);
+  await fill(stack, locks, 32);
+  expect(await missesOf(stack, keys)).toBe(0);
+  await fill(stack, names('new', 5000));
+  expect(await stack.askAll(['EXISTS', ...locks])).toEqual([':100\r\n']);
+});
+
+it('gives small keys that nobody reads an eighth of the memory at most', async () => {
+  const stack = newCache();
+  await fill(stack, names('small', 60_000), 100);
+  await fill(stack, names('last', 5000));
+  expect((await stack.line('KEYS small*')).split('$').length).toBeLessThan(10_000);
+});
+
 it.each(['MGET', 'MULTI', 'EVAL'])('loses no key to one %s of four times its memory', async (command) => {
   const stack = newCache({ diskCache: 512 * MIB });
   const keys = names('k', 500);
