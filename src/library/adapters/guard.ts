@@ -6,6 +6,7 @@
  * the backlog is empty. So a caller never reads a value that it has failed to remove.
  */
 
+import type { Entry } from '../../base/leases.js';
 import { INVALIDATED_MAX } from '../../engine/layout/tags.js';
 import type { Write, WriteOutcome } from '../embed/cache-backend.js';
 import { isForbidden, isMistake, isReply, messageOf, replyOf } from '../embed/cache-errors.js';
@@ -89,7 +90,6 @@ export class Guard {
   #connecting: Promise<Connection> | undefined;
   #connection: Connection | undefined;
   #hasAnswered = false;
-  #hasWarnedOfPlainWrites = false;
   /** Set while the breaker is open. */
   #outage: { readonly error: unknown; readonly probe: Words } | undefined;
   #isRecovering = false;
@@ -227,12 +227,12 @@ export class Guard {
     }
     let hasFailed = false;
     const send: Send = (step) => (hasFailed ? Promise.reject(silenceOf(this.timeoutMs)) : this.#transmit(step));
-    const setPlainly = async (reason?: unknown): Promise<WriteOutcome> => {
-      await send(words);
-      if (reason !== undefined) await this.#warnOfPlainWrites(reason, write.key);
+    const fallback = async (): Promise<WriteOutcome> => {
+      if (isPlain || this.#forbidden.has('CACHE.LEASE')) await send(words);
+      else if ((await this.#setUnderLease(write, words, () => hasFailed)) === null) return 'overtaken';
       return 'stored';
     };
-    const sent = isPlain ? setPlainly() : this.#overwriter.write(write, later, send, setPlainly);
+    const sent = isPlain ? fallback() : this.#overwriter.write(write, later, send, fallback);
     try {
       const limitMs = this.#hasAnswered ? this.timeoutMs * (isPlain ? 1 : 2) : this.#patienceMs;
       return (await this.#timed(words, limitMs, this.#onFailure, removeLater, () => sent)) as WriteOutcome;
@@ -247,14 +247,25 @@ export class Guard {
     }
   }
 
-  /** A user who may take no lease has chosen such writes. The lease is invalid, so it only tests the permission. */
-  async #warnOfPlainWrites(cause: unknown, key: string): Promise<void> {
-    if (this.#hasWarnedOfPlainWrites) return;
-    this.#hasWarnedOfPlainWrites = true;
-    if (await this.#transmit(['CACHE.LEASE', key, '0']).then(() => false, isForbidden)) return;
-    const risk =
-      'the value was stored, but such a write can replace a newer value if it runs late; set lease: false to accept that';
-    this.report(new Error(`${messageOf(cause)} (${risk})`, { cause }));
+  /** Any later change of the key ends the lease, and so voids a late write. Resolves to null if it has stored nothing. */
+  async #setUnderLease({ key, tags, leaseMs }: Write, words: Words, hasFailed: () => boolean): Promise<unknown> {
+    const { mayReorder, send } = this.#connection ?? (await this.connection());
+    if (hasFailed()) return null;
+    const removed = send(['UNLINK', key]);
+    const lease = ['CACHE.LEASE', key, `${leaseMs}`, ...tags];
+    const leased = mayReorder ? removed.then(() => send(lease)) : send(lease);
+    const reply = await Promise.all([removed, leased]).catch((error: unknown) => {
+      if (!isForbidden(error) || hasFailed()) throw error;
+    });
+    if (reply === undefined) {
+      // Earlier releases did without the command, so a user's permissions may lack it.
+      const stored = await send(words);
+      this.#forbidden.set('CACHE.LEASE', undefined);
+      return stored;
+    }
+    const [, , token] = reply[1] as Entry<string>;
+    if (token === null) return null;
+    return send(hasFailed() ? ['CACHE.RELEASE', key, token] : words.toSpliced(3, 0, 'LEASE', token));
   }
 
   /** After a fail-over, the outage can end while the write still waits on the old master's connection. */

@@ -63,7 +63,9 @@ export class KeyvStore extends EventEmitter {
     const write = { key: this.#prefix + key, text: value, expiry, tags: this.#tagsOf(key) };
     try {
       const written = this.#guard.replace(write, this.#prefix, this.opts.lease === false);
-      return (await this.#writes.add(write.key, written)) !== 'removed';
+      // A write that another change has voided counts as done just before that change.
+      await this.#writes.add(write.key, written);
+      return true;
     } catch (error) {
       this.#tolerate(error);
       return false;

@@ -89,17 +89,16 @@ export const needsFallback = (error: unknown): boolean =>
   isBarred(error) || isMistake(error) || replyOf(error).startsWith('FEATURELEVEL');
 
 /** Writes the value where the scripts cannot. */
-type Fallback = (reason: unknown) => Promise<WriteOutcome>;
+type Fallback = () => Promise<WriteOutcome>;
 
 export class Overwriter {
-  /** Why this client cannot run the scripts. */
-  #barredBy: unknown;
+  /** This client cannot run the scripts. */
+  #isBarred = false;
 
   async write(write: Write, later: Later, send: Send, fallback: Fallback): Promise<WriteOutcome> {
     const { key, text, expiry, tags, leaseMs } = write;
     if (isVoid(later)) return giveUp(key, later, send);
-    if (this.#barredBy !== undefined) return fallback(this.#barredBy);
-    if (text.length > TEXT_MAX) return fallback(new Error(`the value of ${key} is too long for a script`));
+    if (this.#isBarred || text.length > TEXT_MAX) return fallback();
     const run = (script: string, ...args: [string, string, string]): Promise<unknown> =>
       send(['EVAL', script, '1', key, ...args, ...tags]);
     for (;;) {
@@ -119,10 +118,10 @@ export class Overwriter {
 
   async #fallBack(error: unknown, key: string, later: Later, send: Send, fallback: Fallback): Promise<WriteOutcome> {
     if (!needsFallback(error)) throw error;
-    if (isBarred(error)) this.#barredBy = error;
+    this.#isBarred ||= isBarred(error);
     // A write that starts afresh would overtake the changes that were called after it.
     if (later.hasWrittenKey) return 'overtaken';
-    return isVoid(later) ? giveUp(key, later, send) : fallback(error);
+    return isVoid(later) ? giveUp(key, later, send) : fallback();
   }
 }
 

@@ -29,7 +29,11 @@ function cacheSetter(client: RedisClient): Setter {
 }
 
 /** Begins a write, and holds back the command with its value. The function that it returns lets the write end. */
-function begin(setterOf: (client: RedisClient) => Setter, value: string): Promise<() => Promise<boolean>> {
+function begin(
+  setterOf: (client: RedisClient) => Setter,
+  value: string,
+  send: (...words: string[]) => Promise<unknown> = call,
+): Promise<() => Promise<boolean>> {
   return new Promise((onHeld) => {
     let isHeld = true;
     const holding = async (...words: string[]): Promise<unknown> => {
@@ -37,7 +41,7 @@ function begin(setterOf: (client: RedisClient) => Setter, value: string): Promis
         isHeld = false;
         await new Promise<void>((resume) => onHeld(() => Promise.resolve(resume()).then(() => result)));
       }
-      return call(...words);
+      return send(...words);
     };
     const result = setterOf({ call: holding })(value);
   });
@@ -67,7 +71,7 @@ describe.each([
     it.each([`DEL ${KEY}`, 'CACHE.INVALIDATE t', 'CACHE.STALE t'])('is void after %s', async (command) => {
       const end = await begin(setterOf, 'late');
       await call(...command.split(' '));
-      expect([await end(), await stored()]).toEqual([false, null]);
+      expect([await end(), await stored()]).toEqual([ifOvertaken, null]);
     });
 
     it.each(['SET', 'HSET'])('is void after a plain %s, even of the same value', async (command) => {
@@ -96,7 +100,7 @@ describe.each([
     await call('SET', KEY, '"old"');
     const end = await begin(setterOf, 'late');
     await call('CACHE.INVALIDATE', 't');
-    expect([await end(), await stored()]).toEqual([false, null]);
+    expect([await end(), await stored()]).toEqual([ifOvertaken, null]);
   });
 
   it('sends a burst in parts, with scripts that a cluster need not run one at a time', async () => {
@@ -149,20 +153,24 @@ it('a write follows a deletion that a pool delays', async () => {
 });
 
 describe('without the scripts', () => {
-  async function restrictedClient(rule: string): Promise<RedisClient> {
+  async function restrictedClient(rule: string) {
     await call('ACL', 'SETUSER', 'app', 'reset', 'on', '>secret', '~*', '+@all', rule);
     return ioredisAt(server().port, { username: 'app', password: 'secret' });
   }
 
-  it.each(['-eval', '-cache.entry', '-pttl'])(
-    'a KeyvStore with %s stores, and says once what it risks',
-    async (rule) => {
-      const onError = vi.fn();
-      const set = keyvSetter(await restrictedClient(rule), { onError });
-      for (const value of ['a', 'b', 'c']) expect([await set(value), await stored()]).toEqual([true, value]);
-      expect(onError.mock.calls.map(String)).toEqual([expect.stringMatching(/no permissions.*runs late/)]);
-    },
-  );
+  it.each(['-eval', '-cache.entry', '-pttl'])('a KeyvStore with %s still voids a late write', async (rule) => {
+    const onError = vi.fn();
+    const client = await restrictedClient(rule);
+    const set = keyvSetter(client, { onError });
+    for (const value of ['a', 'b']) expect([await set(value), await stored()]).toEqual([true, value]);
+    const end = await begin(
+      (holding) => keyvSetter(holding, { onError }),
+      'late',
+      (...words) => client.call(...(words as [string])),
+    );
+    await set('new');
+    expect([await end(), await stored(), onError.mock.calls]).toEqual([true, 'new', []]);
+  });
 
   it('a cache keeps the order of its calls', async () => {
     const cache = createCache(await restrictedClient('-eval'), PATIENT);
