@@ -261,6 +261,19 @@ it.each(["redis.call('EXISTS', KEYS[1]) == 1", "not redis.call('SET', KEYS[1], '
   },
 );
 
+it('lets a script wait for only a few keys to expire', async () => {
+  const script = `redis.call('INCR', KEYS[2])
+    for i = 1, 20 do
+      redis.call('MSETEX', 1, KEYS[1] .. i, 'brief', 'PX', 45)
+      redis.call('STRLEN', KEYS[1] .. i)
+    end`;
+  await ask(owner, 'CONFIG', 'RESETSTAT');
+  expect(await pipe(owner, ['EVAL', script, 2, KEY, FAR])).toBeNull();
+  // Each wait repeats the read.
+  const reads = /calls=(\d+)/.exec(String(await infoField(owner, 'commandstats', 'cmdstat_strlen')))?.[1];
+  expect(Number(reads)).toBeLessThan(30);
+});
+
 it('lets a script that it has trusted take turns, once that has needed a key after a write', async () => {
   const script =
     "for _, key in ipairs(KEYS) do redis.call('INCR', key) end return ARGV[1] and redis.call('INCR', ARGV[1])";

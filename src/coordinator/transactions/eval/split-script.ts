@@ -36,6 +36,8 @@ export type SplitParts = Environment & ForwardingParts & StatsParts & ClusterPar
 const SCAN_COUNT: readonly Buffer[] = [Buffer.from('count'), Buffer.from('1000')];
 /** Far more than a short script takes. */
 const EXPIRY_MARGIN_MS = 50;
+/** During each wait, further keys come close to their end. A script that waited for them all would find none. */
+const EXPIRY_WAITS_MAX = 2;
 /** The replies of SET with NX, and of SETNX, for a key that exists. */
 const NOT_SET: readonly string[] = ['$-1', '_', ':0'];
 /** These errors are about the cluster and not the command. An atomic transaction or script could not meet them midway. */
@@ -106,12 +108,14 @@ export async function runSplit(context: CommandContext<SplitParts>): Promise<Ans
   const risk = await server.slices.run(planLocks(server, unit, run));
   if (risk === 'known' && !isReadOnly) unit.locks.wanted.add(ESCALATION_LOCK);
   const script = new SplitScript(server, client, unit, run);
-  script.escalates = risk === 'unknown';
+  const { lateScripts } = server.routing.locks as NodeLocks;
+  // Another run may lock late while this one waits for a thread.
+  script.escalates = () => risk === 'unknown' || (risk === 'unlikely' && lateScripts.riskOf(nameOf(run)) === 'known');
   const answer = await unit.run(
     () => script.attempt(false),
     (error) => script.failure(error),
   );
-  if (risk !== 'none') (server.routing.locks as NodeLocks).lateScripts.note(nameOf(run), unit.locks);
+  if (risk !== 'none') lateScripts.note(nameOf(run), unit.locks);
   return script.finish(answer);
 }
 
@@ -120,9 +124,10 @@ export class SplitScript {
   readonly #client: Client;
   readonly #unit: SplitUnit;
   readonly #run: ScriptRun;
-  /** It takes ESCALATION_LOCK before its first write. */
-  escalates = false;
+  /** Whether it takes ESCALATION_LOCK before its first write. */
+  escalates = (): boolean => false;
   #mayHaveWritten = false;
+  #expiryWaits = 0;
   /** The first arguments of this attempt's calls, each with its database. */
   readonly #seen = new Set<string>();
   /** Makes the reply of the last attempt, and publishes its messages. */
@@ -140,6 +145,7 @@ export class SplitScript {
     const { executor, scripts } = this.#server;
     const [client, run] = [this.#client, this.#run];
     this.#seen.clear();
+    this.#expiryWaits = 0;
     const outcome = await executor.runSplit(
       { client, run, ask: (...question) => scripts.ask(client, ...question), call: this.#call },
       isNested,
@@ -184,6 +190,7 @@ export class SplitScript {
     const leftMs = ttl instanceof Failure ? -1 : Number(Buffer.concat(ttl).toString('latin1', 1));
     const isRepeatable = !mayWrite(command) || NOT_SET.some((text) => begins(reply, text));
     if (!(leftMs >= 0 && leftMs < EXPIRY_MARGIN_MS && isRepeatable)) return [reply];
+    if (++this.#expiryWaits > EXPIRY_WAITS_MAX) return [reply];
     await after(leftMs + 2);
     return unit.call(command, args, asked);
   }
@@ -193,7 +200,7 @@ export class SplitScript {
     const command = commandById(asked.command) as Command;
     const args: Uint8Array[] = asked.args.map((word) => Buffer.from(word, 'latin1'));
     if (command.name === 'scan' && !args.some((arg) => isWord(arg, 'count'))) args.push(...SCAN_COUNT);
-    if (this.escalates && !locks.hasEffects && mayWrite(command)) locks.wanted.add(ESCALATION_LOCK);
+    if (!locks.hasEffects && mayWrite(command) && this.escalates()) locks.wanted.add(ESCALATION_LOCK);
     const sent = await this.#send(command, args, asked);
     if (sent instanceof Failure) return sent;
     const reply = sent[0] as Received;
