@@ -3,7 +3,8 @@
  * two-phase locking: a slot is locked before the first step that uses it, and all are released after the last step.
  *
  * No deadlock lasts. Until the unit has written, it waits only briefly while it has locks, and then starts over. After that
- * it can only wait, which is safe if no other unit does the same: hence ESCALATION_LOCK.
+ * it can only wait, which is safe if no other unit does the same: hence ESCALATION_LOCK. If it waits in vain all the same,
+ * it goes on without locks.
  *
  * Next: channel.ts, and lock-server.ts at each group's leader.
  */
@@ -29,7 +30,6 @@ const LATE_PERIODS = IDLE_PERIODS + 2;
 /** Thrown by a step of a unit that has changed nothing. The unit must run again from its beginning. */
 export const START_OVER = new Failure('TRYAGAIN it must start over');
 export const LOCKED = new Failure('TRYAGAIN a split transaction or script keeps its keys locked');
-export const DEADLOCK = new Failure('TRYAGAIN it has waited in vain for an undeclared key, perhaps in a deadlock');
 const LOST = new Failure('TRYAGAIN it has lost its locks');
 const NO_LEADER = new Failure("CLUSTERDOWN the key's group has no leader, or its slot is still moving");
 
@@ -44,7 +44,7 @@ export interface LockChannel {
   end(): void;
 }
 
-export type Unisolated = 'long' | 'all keys' | 'earlier release';
+export type Unisolated = 'long' | 'deadlock' | 'all keys' | 'earlier release';
 
 export interface LockClientPorts<Channel> {
   readonly periodMs: number;
@@ -80,6 +80,8 @@ export class LockClient<Channel extends LockChannel> {
   /** It has needed a further lock after that. */
   hasLockedLate = false;
   #deadline: number | undefined;
+  /** When it must give up its locks, lest the requests that wait for them time out. Set at its first step. */
+  #heldUntil = Number.POSITIVE_INFINITY;
   #attempts = 0;
   #failures = 0;
   #steps = 0;
@@ -104,15 +106,16 @@ export class LockClient<Channel extends LockChannel> {
     send: (channelOf: (lock: LockId) => Channel) => Promise<T>,
   ): Promise<T | undefined> {
     return this.#inTurn(async () => {
-      if (this.#steps >= STEPS_MAX) await this.#unlock('long');
+      const { now, timeoutMs } = this.#ports;
+      if (this.#steps >= STEPS_MAX || now() > this.#heldUntil) await this.#unlock('long');
       if (!this.isUnlocked) await this.#acquire(locks);
       if (this.#mayHaveExpired) await this.#confirm([...this.#open.values()]);
       this.hasEffects ||= writes;
       if (this.isUnlocked) return undefined;
-      this.#steps++;
+      if (this.#steps++ === 0) this.#heldUntil = now() + timeoutMs / 2;
       return send((lock) => {
         const open = this.#held.get(lock) as Open<Channel>;
-        open.sentAt = this.#ports.now();
+        open.sentAt = now();
         open.isInDoubt = false;
         return open.channel;
       });
@@ -144,6 +147,7 @@ export class LockClient<Channel extends LockChannel> {
     this.#stopRenewing?.();
     this.#stopRenewing = undefined;
     this.#steps = 0;
+    this.#heldUntil = Number.POSITIVE_INFINITY;
     this.#computingPeriods = 0;
   }
 
@@ -216,6 +220,7 @@ export class LockClient<Channel extends LockChannel> {
     if (this.#steps !== 0) for (const open of this.#open.values()) open.isInDoubt = true;
     const outcome = await (this.hasEffects ? this.#acquireLate() : this.#acquireEarly());
     if (outcome === 'unsupported') await this.#unlock('earlier release');
+    else if (outcome === 'busy' && this.hasEffects) await this.#unlock('deadlock');
     else if (outcome !== 'granted') throw errorOf(outcome);
   }
 
@@ -240,13 +245,13 @@ export class LockClient<Channel extends LockChannel> {
   async #acquireLate(): Promise<LockOutcome> {
     const { now, periodMs, timeoutMs } = this.#ports;
     this.hasLockedLate = true;
-    // Without the escalation lock, the unit may be part of a deadlock. One with it never has to yield.
+    // Without the escalation lock, the unit may be part of a deadlock. One with it waits for the others to yield.
     const until = now() + (this.#held.has(ESCALATION_LOCK) ? timeoutMs : LATE_PERIODS * periodMs);
     for (;;) {
       // Each wait is short, because the leader cannot tell meanwhile whether this node has frozen.
       const outcome = await this.#takeAtOnce(periodMs);
       if (outcome !== 'busy' && outcome !== 'elsewhere') return outcome;
-      if (now() > until) return outcome === 'busy' ? DEADLOCK : outcome;
+      if (now() > (outcome === 'busy' ? Math.min(until, this.#heldUntil) : until)) return outcome;
       this.#hasAdvanced = true;
       if (outcome === 'elsewhere') await this.#sleep(RETRY_MS);
     }

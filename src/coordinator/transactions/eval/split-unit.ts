@@ -11,7 +11,7 @@ import type { Environment } from '../../../acceptor/environment.js';
 import type { Command } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { Channel, Dialect } from '../../partition/locks/channel.js';
-import { DEADLOCK, type LockClient, START_OVER, type Unisolated } from '../../partition/locks/lock-client.js';
+import { type LockClient, START_OVER, type Unisolated } from '../../partition/locks/lock-client.js';
 import { type LockId, lockOfKey, locksOfRequest } from '../../partition/locks/lock-id.js';
 import type { NodeLocks } from '../../partition/locks/node-locks.js';
 import type { Received, Words } from '../../partition/routing/call.js';
@@ -39,7 +39,8 @@ export interface UnitOptions {
 }
 
 const WARNINGS: Readonly<Record<Unisolated | 'batch', readonly [why: string, action: string]>> = {
-  long: ['it has over 1000 steps, or computes for over a second', 'divide it, or give its keys one hash tag'],
+  long: ['it has over 1000 steps, or takes too long', 'divide it, or give its keys one hash tag'],
+  deadlock: ['it has waited in vain for an undeclared key', 'declare all its keys in KEYS'],
   'all keys': ['it calls a command on all keys, such as SCAN', 'none, if it only clears a cache'],
   batch: ['it only sets or deletes many keys, like an MSET', 'none, if it only fills a cache'],
   'earlier release': ['a group is led by an earlier release', 'finish the upgrade'],
@@ -161,11 +162,6 @@ export class SplitUnit {
       if (replies?.some((reply) => reply instanceof Failure)) this.locks.checkChannels();
       return replies;
     } catch (error) {
-      if (error === DEADLOCK)
-        this.#server.log.warningOnce('A split script has failed part-way, because it has waited too long for a lock', {
-          name: this.#name,
-          action: 'declare all its keys in KEYS',
-        });
       return asFailure(error);
     }
   }
