@@ -200,9 +200,10 @@ class Play {
         ...{ periodMs: PERIOD_MS, timeoutMs: TIMEOUT_MS, now: () => timeline.now, setTimer: machine.setTimer },
         ownerOf: (lock) => (this.#owners[lock === ESCALATION_LOCK ? 0 : lock] as Group).id,
         open: (id) => new Channel(machine, (this.#groups.find((group) => group.id === id) as Group).leader),
-        // Its further steps would not be serializable, so it ends here.
         onUnisolated: (reason) => {
-          throw new Failure(`a short unit has given up its locks: ${reason}`);
+          // Its further steps would not be serializable, so it ends here.
+          if (reason === 'deadlock') throw new Failure('TRYAGAIN a deadlock');
+          throw new Error(`a short unit has given up its locks: ${reason}`);
         },
       },
       isReadOnly,

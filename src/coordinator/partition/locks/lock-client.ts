@@ -3,8 +3,8 @@
  * two-phase locking: a slot is locked before the first step that uses it, and all are released after the last step.
  *
  * No deadlock lasts. Until the unit has written, it waits only briefly while it has locks, and then starts over. After that
- * it can only wait, which is safe if no other unit does the same: hence ESCALATION_LOCK. If it waits in vain all the same,
- * it goes on without locks.
+ * it can only wait, which is safe if no other unit does the same: hence ESCALATION_LOCK. One without that lock goes on
+ * without any locks if it waits in vain, because an error would leave it half done.
  *
  * Next: channel.ts, and lock-server.ts at each group's leader.
  */
@@ -16,6 +16,8 @@ import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer } from './lo
 /** A unit gives up its locks after this many steps, or when it has spent this many periods between them. */
 const STEPS_MAX = 1000;
 const COMPUTING_PERIODS_MAX = 4;
+/** A unit with fewer steps keeps its locks however slow those are: an election must not cost a lock's script its isolation. */
+const SLOW_STEPS_MIN = 32;
 /** How long a unit with locks first waits for further ones. It doubles with each attempt, up to a period. */
 const PATIENCE_MS = 15;
 /** The pause before a group is asked again whose leader or slots are changing. */
@@ -80,8 +82,7 @@ export class LockClient<Channel extends LockChannel> {
   /** It has needed a further lock after that. */
   hasLockedLate = false;
   #deadline: number | undefined;
-  /** When it must give up its locks, lest the requests that wait for them time out. Set at its first step. */
-  #heldUntil = Number.POSITIVE_INFINITY;
+  #firstStepAt = 0;
   #attempts = 0;
   #failures = 0;
   #steps = 0;
@@ -107,12 +108,14 @@ export class LockClient<Channel extends LockChannel> {
   ): Promise<T | undefined> {
     return this.#inTurn(async () => {
       const { now, timeoutMs } = this.#ports;
-      if (this.#steps >= STEPS_MAX || now() > this.#heldUntil) await this.#unlock('long');
+      // Requests that wait for its locks would soon time out.
+      const isSlow = this.#steps >= SLOW_STEPS_MIN && now() - this.#firstStepAt > timeoutMs / 2;
+      if (isSlow || this.#steps >= STEPS_MAX) await this.#unlock('long');
       if (!this.isUnlocked) await this.#acquire(locks);
       if (this.#mayHaveExpired) await this.#confirm([...this.#open.values()]);
       this.hasEffects ||= writes;
       if (this.isUnlocked) return undefined;
-      if (this.#steps++ === 0) this.#heldUntil = now() + timeoutMs / 2;
+      if (this.#steps++ === 0) this.#firstStepAt = now();
       return send((lock) => {
         const open = this.#held.get(lock) as Open<Channel>;
         open.sentAt = now();
@@ -147,7 +150,6 @@ export class LockClient<Channel extends LockChannel> {
     this.#stopRenewing?.();
     this.#stopRenewing = undefined;
     this.#steps = 0;
-    this.#heldUntil = Number.POSITIVE_INFINITY;
     this.#computingPeriods = 0;
   }
 
@@ -220,7 +222,7 @@ export class LockClient<Channel extends LockChannel> {
     if (this.#steps !== 0) for (const open of this.#open.values()) open.isInDoubt = true;
     const outcome = await (this.hasEffects ? this.#acquireLate() : this.#acquireEarly());
     if (outcome === 'unsupported') await this.#unlock('earlier release');
-    else if (outcome === 'busy' && this.hasEffects) await this.#unlock('deadlock');
+    else if (outcome === 'busy' && this.hasEffects && !this.#held.has(ESCALATION_LOCK)) await this.#unlock('deadlock');
     else if (outcome !== 'granted') throw errorOf(outcome);
   }
 
@@ -251,7 +253,7 @@ export class LockClient<Channel extends LockChannel> {
       // Each wait is short, because the leader cannot tell meanwhile whether this node has frozen.
       const outcome = await this.#takeAtOnce(periodMs);
       if (outcome !== 'busy' && outcome !== 'elsewhere') return outcome;
-      if (now() > (outcome === 'busy' ? Math.min(until, this.#heldUntil) : until)) return outcome;
+      if (now() > until) return outcome;
       this.#hasAdvanced = true;
       if (outcome === 'elsewhere') await this.#sleep(RETRY_MS);
     }

@@ -1,6 +1,6 @@
 /** When a split unit goes on without its locks, so that neither it nor the requests that wait for it fail. */
 import { expect, it } from 'vitest';
-import { type LockChannel, LockClient } from '../../../../../src/coordinator/partition/locks/lock-client.js';
+import { LOCKED, type LockChannel, LockClient } from '../../../../../src/coordinator/partition/locks/lock-client.js';
 import { ESCALATION_LOCK } from '../../../../../src/coordinator/partition/locks/lock-id.js';
 
 const TIMEOUT_MS = 5000;
@@ -40,11 +40,24 @@ it('gives up its locks before a request that waits for them times out', async ()
   expect(state.releasedAt).toBeLessThan(TIMEOUT_MS);
 });
 
-it.each([false, true])('goes on if a lock stays taken after a write (escalated: %s)', async (isEscalated) => {
-  const { state, locks, write } = unitWithClock();
-  if (isEscalated) locks.wanted.add(ESCALATION_LOCK);
+it('keeps the locks of a short unit whose steps wait for an election', async () => {
+  const { state, write } = unitWithClock();
+  for (let i = 0; i < 5; i++) expect(await write(FREE, 3000)).toBeDefined();
+  expect(state.reasons).toEqual([]);
+});
+
+it('goes on without locks in a deadlock', async () => {
+  const { state, write } = unitWithClock();
   await write(FREE);
   expect(await write(TAKEN)).toBeUndefined();
   expect(state.reasons).toEqual(['deadlock']);
   expect(state.releasedAt).toBeLessThan(TIMEOUT_MS);
+});
+
+it('fails rather than lose its isolation if it has the escalation lock', async () => {
+  const { state, locks, write } = unitWithClock();
+  locks.wanted.add(ESCALATION_LOCK);
+  await write(FREE);
+  await expect(write(TAKEN)).rejects.toBe(LOCKED);
+  expect(state.reasons).toEqual([]);
 });
