@@ -2,7 +2,6 @@
 import { type DiskMemory, LATENCIES, LATENCY_BUCKETS } from '../../disk/memory.js';
 import { DISK_COUNTS } from '../../engine/layout/disk.js';
 import type { ShardPort } from '../shards/shard-port.js';
-import { sumOfShards } from './memory-stats.js';
 
 export class DiskCounters {
   readonly #ports: readonly ShardPort[];
@@ -20,7 +19,7 @@ export class DiskCounters {
 
   /** The sum over the shards, for an index of engine/layout/disk.ts. Not affected by `reset`. */
   gauge(index: number): number {
-    return sumOfShards({ ports: this.#ports }, (exports) => exports.diskCount(index));
+    return this.#ports.reduce((sum, { engine }) => sum + engine.exports.diskCount(index), 0);
   }
 
   /** The same since the last reset. */

@@ -32,6 +32,6 @@ export function memoryStats(server: RequestParts & StatsParts): MemoryStats {
 }
 
 /** Sums an engine value over all shards. One that can reach 2^31 must be an f64: JavaScript reads a u32 as signed. */
-export function sumOfShards({ ports }: Pick<RequestParts, 'ports'>, of: (exports: EngineExports) => number): number {
+export function sumOfShards({ ports }: RequestParts, of: (exports: EngineExports) => number): number {
   return ports.reduce((total, { engine }) => total + of(engine.exports), 0);
 }
