@@ -1,7 +1,6 @@
 /** Clients that send split transactions and scripts over a few keys, among plain writers, for serializable.ts. */
 import type { ClusterNode } from './cluster/node.js';
 import { ask } from './cluster/retry.js';
-import { outcomeOfError, UNKNOWN } from './cluster/workload/outcome.js';
 import { Random } from './random.js';
 import { plain, type RawClient, request, type Word } from './raw-client.js';
 import { type Access, checkSerializable, tokenOf, type Unit } from './serializable.js';
@@ -41,7 +40,6 @@ type Form = keyof typeof FORMS;
 
 const ISOLATED = Object.keys(FORMS).filter((form) => form !== 'pipeline') as Form[];
 const REFUSALS = /^-(?:EXECABORT|CLUSTERDOWN|TRYAGAIN|LOADING|MISCONF|OOM) /;
-const isInDoubt = (error: string): boolean => error === 'closed' || outcomeOfError(error.slice(1)) === UNKNOWN;
 
 export interface SplitOptions {
   readonly seed: number;
@@ -137,7 +135,7 @@ export class SplitClients {
 
   /** For a healed cluster. Throws unless the history is serializable. */
   async verify(node: ClusterNode): Promise<void> {
-    const odd = [...this.errors.keys()].find((text) => !REFUSALS.test(text) && !isInDoubt(text));
+    const odd = [...this.errors.keys()].find((text) => !REFUSALS.test(text) && !/^(-UNKNOWNOUTCOME|closed)/.test(text));
     if (odd !== undefined) throw new Error(`a split transaction or script has got ${odd}`);
     const values = (await ask(node, 'MGET', ...this.keys)) as (string | null)[];
     checkSerializable(this.history, new Map(this.keys.map((key, i) => [key, values[i] ?? ''])));

@@ -17,8 +17,6 @@ export function known<T>(value: T): Outcome<T> {
 /** Classifies a cluster error. Undefined for any other error. */
 export function outcomeOfError(text: string): typeof UNKNOWN | typeof REFUSED | undefined {
   if (/^UNKNOWNOUTCOME\b/.test(text)) return UNKNOWN;
-  // A script's form of TRYAGAIN, after which its earlier calls have taken effect.
-  if (text.startsWith('ERR Script attempted to access a key that is in another group')) return UNKNOWN;
   // Memcached's form of TRYAGAIN has no code.
   if (text.startsWith('the key is in another group')) return REFUSED;
   // SCRIPT KILL or a shutdown may hit any script that is slow enough, and undoes its writes.
