@@ -18,6 +18,8 @@ import { binStates, type GroupState } from './protocol/state.js';
 import type { GroupReplica, ReplicaParts } from './replica.js';
 
 const SETTLED = 'move-settled';
+/** The longest wait for the requests that were in flight when the bins closed. Later ones get TRYAGAIN. */
+const SETTLE_MS = 1000;
 /** An import is given up when its source has been silent for this long. */
 const SILENT_SOURCE_MS = 30_000;
 /** A group with fewer requests a second counts as quiet. */
@@ -55,7 +57,7 @@ export class Moves {
       clock: { elapsed, wall: () => Math.round(toWallClock(now())), sleep: (ms) => after(ms) },
       target: (group) => remoteTarget(parts, links, group, () => this.prepareTarget(group)),
       export: (bins, hottestFirst) => data.export(bins, hottestFirst),
-      settle: (move) => this.#settleAll(move, links.times.settleMs),
+      settle: (move) => this.#settleAll(move),
       withoutLocks: (close) => this.withoutLocks(close),
       rate: () => config.current.moveRate,
       isQuiet: (group) => this.#isQuiet(group),
@@ -107,9 +109,9 @@ export class Moves {
     return Buffer.from(question).toString() === String(this.#replica.state?.outgoing?.number);
   }
 
-  async #settleAll(move: number, limitMs: number): Promise<void> {
+  async #settleAll(move: number): Promise<void> {
     const peers = this.#parts.replication()?.peers.ask(SETTLED, Buffer.from(String(move)));
-    await Promise.race([Promise.all([peers, this.settleRequests()]), after(limitMs, undefined, { ref: false })]);
+    await Promise.race([Promise.all([peers, this.settleRequests()]), after(SETTLE_MS, undefined, { ref: false })]);
   }
 
   /** Called periodically on the leader. */

@@ -54,8 +54,6 @@ export interface FailureTimes {
   readonly downMs: number;
   /** A node that answers probes may wait once for a bin and once for its log before it answers a request. */
   readonly requestMs: number;
-  /** A move waits this long for the requests that were in flight when its bins closed. Later ones get TRYAGAIN. */
-  readonly settleMs: number;
   readonly patienceMs: number;
 }
 
@@ -73,7 +71,6 @@ export function failureTimes(options: {
     unreachableMs: Math.max(answerMs, 0.7 * overdueTicks(tickMs, writeTimeoutMs) * tickMs),
     downMs: answerMs + 2 * GOSSIP_MS,
     requestMs: 2 * writeTimeoutMs + 500,
-    settleMs: Math.max(1000, writeTimeoutMs / 5),
     patienceMs: Math.max(PATIENCE_MS, ELECTIONS_TICKS * tickMs),
   };
 }
