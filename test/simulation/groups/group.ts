@@ -78,13 +78,20 @@ export class Node implements GroupLog {
     this.#world = world;
     this.machine = new Machine(world);
     const now = () => world.timeline.now;
+    let lockFreeSections = 0;
     this.mover = new Mover({
       log: this,
       clock: { elapsed: now, wall: now, sleep: (ms) => world.sleep(ms) },
       target: (id) => this.#target(id),
       export: async (bins) => this.machine.export(bins),
-      withoutLocks: (close) => close(),
-      settle: () => world.sleep(world.random.below(5)),
+      withoutLocks: (close) => {
+        lockFreeSections++;
+        return close().finally(() => lockFreeSections--);
+      },
+      settle: () => {
+        if (lockFreeSections === 0) throw new Error('slots may be locked while a move waits for requests in flight');
+        return world.sleep(world.random.below(5));
+      },
       rate: () => 4000,
       isQuiet: () => false,
       onEnd: ({ phase }) => onMoveEnd(phase),

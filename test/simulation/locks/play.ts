@@ -201,7 +201,7 @@ class Play {
         ownerOf: (lock) => (this.#owners[lock === ESCALATION_LOCK ? 0 : lock] as Group).id,
         open: (id) => new Channel(machine, (this.#groups.find((group) => group.id === id) as Group).leader),
         onUnisolated: (reason) => {
-          // Its further steps would not be serializable, so it ends here.
+          // As with `cluster-cross-slot-strict`. Its further steps would not be serializable.
           if (reason === 'deadlock') throw new Failure('TRYAGAIN a deadlock');
           throw new Error(`a short unit has given up its locks: ${reason}`);
         },
@@ -280,10 +280,12 @@ class Play {
     const mayClose = from.leader === leader && leader.serves(slot);
     if (mayClose) from.closed.add(slot);
     if (canary !== 'move-ignores-locks') from.followRoutes();
-    end?.();
+    if (!mayClose || canary === 'locks-while-a-move-settles') end?.();
     if (!mayClose) return;
     const settled = Promise.all([this.world.sleep(random.below(30)), ...from.members.map((member) => member.settle())]);
-    await Promise.race([settled, this.world.sleep(SETTLE_MS)]);
+    const isSettled = await Promise.race([settled, this.world.sleep(SETTLE_MS)]);
+    if (!isSettled && this.#plan === 'planned') throw new Error('a move has gone on without a write in flight');
+    end?.();
     const to = random.pick(this.#groups.filter((group) => group !== from));
     to.values.set(slot, from.values.get(slot) as string);
     from.values.delete(slot);

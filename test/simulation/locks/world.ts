@@ -11,6 +11,7 @@ export const LOCK_CANARIES = [
   'expiry-leaves-the-connection',
   'writes-follow-a-deposed-leader',
   'move-ignores-locks',
+  'locks-while-a-move-settles',
   'no-validation',
   'no-escalation',
 ] as const;

@@ -128,11 +128,12 @@ export class Mover {
       if (run.limits !== undefined) await run.copy.scanWithin(run.limits);
       else await run.copy.scan(rate, () => isQuiet(move.from) && isQuiet(to));
       await run.copy.catchUp();
-      await withoutLocks(() => {
+      await withoutLocks(async () => {
         run.closedAt = clock.elapsed();
-        return log.propose({ type: 'close', number });
+        await log.propose({ type: 'close', number });
+        // A follower's write in flight would wait for a new holder of locks, and that holder may wait for this move.
+        await settle(number);
       });
-      await settle(number);
       // Few keys change from now on, or none. So the target stores the rest while this group commits the seal.
       await Promise.all([log.propose({ type: 'seal', number }), run.copy.drain()]);
       await run.copy.finish();
