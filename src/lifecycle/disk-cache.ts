@@ -4,7 +4,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
-import { sumOfShards } from '../acceptor/stats/memory-stats.js';
+import { sumOfShards } from '../acceptor/stats/sum-of-shards.js';
 import { humanBytes } from '../base/human-bytes.js';
 import { type Config, problemWithDiskCache } from '../config/index.js';
 import {

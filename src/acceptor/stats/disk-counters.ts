@@ -2,6 +2,7 @@
 import { type DiskMemory, LATENCIES, LATENCY_BUCKETS } from '../../disk/memory.js';
 import { DISK_COUNTS } from '../../engine/layout/disk.js';
 import type { ShardPort } from '../shards/shard-port.js';
+import { sumOfShards } from './sum-of-shards.js';
 
 export class DiskCounters {
   readonly #ports: readonly ShardPort[];
@@ -19,7 +20,7 @@ export class DiskCounters {
 
   /** The sum over the shards, for an index of engine/layout/disk.ts. Not affected by `reset`. */
   gauge(index: number): number {
-    return this.#ports.reduce((sum, { engine }) => sum + engine.exports.diskCount(index), 0);
+    return sumOfShards({ ports: this.#ports }, (exports) => exports.diskCount(index));
   }
 
   /** The same since the last reset. */

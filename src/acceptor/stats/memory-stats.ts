@@ -1,9 +1,11 @@
 /** Memory statistics for INFO memory and the MEMORY command. */
 
 import { PAGE } from '../../engine/layout/memory.js';
-import type { EngineExports } from '../../shards/wasm/engine.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { StatsParts } from './parts.js';
+import { sumOfShards } from './sum-of-shards.js';
+
+export { sumOfShards };
 
 /** All values are bytes, for the whole node. Guests count with the size of their data. */
 export interface MemoryStats {
@@ -29,9 +31,4 @@ export function memoryStats(server: RequestParts & StatsParts): MemoryStats {
     resident: server.sampler.memory.resident,
     clients: server.clientMemory.current.total,
   };
-}
-
-/** Sums an engine value over all shards. One that can reach 2^31 must be an f64: JavaScript reads a u32 as signed. */
-export function sumOfShards({ ports }: RequestParts, of: (exports: EngineExports) => number): number {
-  return ports.reduce((total, { engine }) => total + of(engine.exports), 0);
 }
