@@ -247,7 +247,13 @@ export class Guard {
     }
   }
 
-  /** Any later change of the key ends the lease, and so voids a late write. Resolves to null if it has stored nothing. */
+  /**
+   * Any later change of the key ends the lease, and so voids a late write. Resolves to null if it has stored nothing.
+   *
+   * `#store` in embed/cache.ts sends the same commands, but fails differently. There the deletion is an invalidation, which
+   * may wait long and reject, and a refused lease stores nothing. Here the steps share the time limit of `#replace`, which
+   * also handles their errors, and a user who may not lease still gets the value stored.
+   */
   async #setUnderLease({ key, tags, leaseMs }: Write, words: Words, hasFailed: () => boolean): Promise<unknown> {
     const { mayReorder, send } = this.#connection ?? (await this.connection());
     if (hasFailed()) return null;

@@ -175,6 +175,7 @@ export class Cache {
   /**
    * A client cannot take a write back, and a frozen node may run it much later. Under a lease it is void by then if the
    * key has been set, deleted or invalidated meanwhile. For the same reason, a lost lease is not taken again.
+   * `#setUnderLease` in adapters/guard.ts says why a KeyvStore has its own form of these steps.
    */
   async #store({ key, text, expiry, tags, leaseMs }: Write, deleted: Promise<unknown>): Promise<boolean> {
     let token: string | null = null;
