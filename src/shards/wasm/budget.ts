@@ -23,8 +23,12 @@ export interface BudgetExports {
   compressedValues(): number;
   savedBytes(): number;
   plainCopyBytes(): number;
-  /** Without ownership: sets the kinds of values that stay uncompressed (PLAIN_... bits); what compressing them still saves. */
+  /**
+   * Without ownership: tells the shard which kinds of values not to compress, as PLAIN_... bits, or 0 for none. A leader
+   * names those that a member of an earlier release cannot compress, so that it keeps no more data than fits there.
+   */
   keepPlain(kinds: number): void;
+  /** Without ownership: the bytes saved on values of those kinds that are already compressed. That member saves none. */
   savedOnlyHere(): number;
   /** Without ownership: see engine/compression/serving.ts. */
   setBehind(isBehind: boolean): void;
