@@ -370,14 +370,14 @@ class ClientConnection {
 
   /**
    * Keeps reading while the connection waits, to detect a disconnect. The input is buffered. Calls nest: each `true`
-   * needs a `false`.
+   * needs a `false`. A connection with queued input is not resumed, or each watch would add a read to it without bound.
    */
   watch(on: boolean): void {
     this.#watches += on ? 1 : -1;
     debugAssert(this.#watches >= 0, 'each end of a watch follows its start');
     if (!this.isWaiting || this.closed || this.#ending) return;
     if (this.#watches === 0) this.socket.pause();
-    else this.socket.resume();
+    else if (this.unframed.queue === undefined) this.socket.resume();
   }
 
   /** Resumes a watched connection that was paused because of its pending input. */

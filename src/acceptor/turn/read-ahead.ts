@@ -135,7 +135,7 @@ export class ReadAhead {
     const isWatched = stall.allowed !== 0;
     stall.allowed = Math.min((ticks - STALL_TICKS + 1) * TICK_BYTES, limit);
     if (!isWatched) connection.watch(true);
-    else if (this.hasRoom(connection)) connection.readOn();
+    if (this.hasRoom(connection)) connection.readOn();
   }
 
   #end(connection: Connection, { allowed }: Stall): void {

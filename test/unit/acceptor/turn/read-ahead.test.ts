@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
+import { READ_BYTES } from '../../../../src/acceptor/turn/input.js';
 import { request } from '../../../support/resp.js';
 import { Stack, type StackOptions } from '../../../support/stack.js';
 import type { TestClient } from '../../../support/test-client.js';
@@ -101,6 +102,52 @@ it.each<StackOptions>([
   expect([stack.parts.clients.inputLimitClosed, stack.parts.clients.outputLimitClosed]).toEqual([1, 0]);
   expect((await readAll(stack, paused)) === REPLIES.repeat(1000)).toBe(true);
   expect(stack.acceptor.readAhead.total.bytes).toBe(0);
+});
+
+it('stops reading at the limit of one client', async () => {
+  const stack = new Stack({ clientQueryBufferLimit: '2mb' });
+  await stack.line(`SET key ${VALUE}`);
+  const client = await blocking(stack, 0, Buffer.concat(Array(200_000).fill(request('GET', 'key'))));
+  // Each round begins a new stall, and runs far less input than one read brings.
+  for (let round = 0; round < 10; round++) {
+    await pass(stack, 10);
+    expect(client.connection.unframed.bytes).toBeGreaterThanOrEqual(2 * MIB);
+    expect(client.connection.unframed.bytes).toBeLessThanOrEqual(2 * MIB + READ_BYTES);
+    client.socket.read();
+    await stack.settle();
+  }
+});
+
+it.each([
+  ['a link', 1],
+  ['a client', 0],
+])('does not read further for each blocking command of %s', async (_, hops) => {
+  const stack = new Stack({ shards: 3, dispatch: 'ring' });
+  const client = stack.connect();
+  client.connection.becomeLink(hops, false);
+  // Behind a request in flight, the connection already waits when BLPOP begins to watch it.
+  const pair = Buffer.concat([request('GET', 'a'), request('BLPOP', 'list', 0)]);
+  client.send(Buffer.concat(Array(50_000).fill(pair)));
+  for (let round = 0; round < 20; round++) {
+    await stack.settle();
+    await stack.line('RPUSH list a');
+  }
+  await stack.settle();
+  expect(client.takeReplies()).toHaveLength(41);
+  expect(client.connection.unframed.bytes).toBeLessThanOrEqual(3 * READ_BYTES);
+});
+
+it('does not read ahead for a link', async () => {
+  const stack = new Stack();
+  const link = stack.connect();
+  link.connection.becomeLink(1, false);
+  link.socket.isSlow = true;
+  link.send(Buffer.concat(Array(1000).fill(PAIR)));
+  await stack.settle();
+  atOnce(stack.acceptor.readAhead.noteAll(stack.parts.clients));
+  await pass(stack, 20);
+  expect(link.connection.unframed.bytes).toBeLessThanOrEqual(READ_BYTES);
+  expect((await readAll(stack, link)) === REPLIES.repeat(1000)).toBe(true);
 });
 
 it('forgets the input of a client that leaves', async () => {
