@@ -6,7 +6,8 @@
  * that a client may have waiting therefore grows with the time for which it has taken nothing, and one that reads keeps
  * its backpressure. That time is counted in ticks, which leaves out a pause of the server itself.
  *
- * A client at a limit is only no longer read: it may have paused. clients/clients.ts ends a deadlock.
+ * At a limit, the server stops reading from a client but keeps it connected, because it may only have paused.
+ * clients/clients.ts closes it if it takes no reply in time.
  *
  * Next: connection/pending-input.ts keeps the input.
  */
@@ -44,8 +45,6 @@ interface Stall {
   allowed: number;
   /** Its input at the last tick. */
   seen: number;
-  /** The limit that it has reached. */
-  limit?: InputLimit | undefined;
 }
 
 export class ReadAhead {
@@ -96,9 +95,11 @@ export class ReadAhead {
     return connection.unframed.bytes < allowed && this.total.bytes < this.#options.inputTotalLimit();
   }
 
-  /** The limit because of which a client was not read at the last tick. */
+  /** The limit because of which a client is not read. */
   limitOf(connection: Connection): InputLimit | undefined {
-    return this.#stalls.get(connection)?.limit;
+    if (!this.#stalls.has(connection) || hasShortInput(connection)) return undefined;
+    if (connection.unframed.bytes >= this.#options.inputLimit()) return 'client-query-buffer-limit';
+    return this.total.bytes >= this.#options.inputTotalLimit() ? 'client-query-buffer-total' : undefined;
   }
 
   tick(): void {
@@ -108,6 +109,7 @@ export class ReadAhead {
       if (isStuck(connection)) this.#review(connection, stall);
       else this.#end(connection, stall);
     }
+    if (this.total.bytes >= this.#options.inputTotalLimit()) this.#spareAllButLargest();
     if (this.#stalls.size !== 0) return;
     clearInterval(this.#timer);
     this.#timer = undefined;
@@ -121,7 +123,7 @@ export class ReadAhead {
       connection.output.stalledSince = 0;
     }
     // Asking the socket is the dearest step, and most of these clients send nothing more.
-    if (stall.allowed !== 0 && connection.unframed.queue === undefined && inputBytes < CHUNK_BYTES) return;
+    if (stall.allowed !== 0 && hasShortInput(connection)) return;
     const taken = takenBy(connection);
     if (taken !== stall.taken) {
       if (stall.allowed !== 0) connection.watch(false);
@@ -129,19 +131,33 @@ export class ReadAhead {
     }
     const ticks = this.#ticks - stall.since;
     if (ticks < STALL_TICKS) return;
-    const limit = this.#options.inputLimit();
-    if (inputBytes >= limit) stall.limit = 'client-query-buffer-limit';
-    else stall.limit = this.total.bytes >= this.#options.inputTotalLimit() ? 'client-query-buffer-total' : undefined;
     const isWatched = stall.allowed !== 0;
-    stall.allowed = Math.min((ticks - STALL_TICKS + 1) * TICK_BYTES, limit);
+    stall.allowed = Math.min((ticks - STALL_TICKS + 1) * TICK_BYTES, this.#options.inputLimit());
     if (!isWatched) connection.watch(true);
     if (this.hasRoom(connection)) connection.readOn();
+  }
+
+  /** At the total, time runs only for the client that holds most. The others cannot read until it makes room. */
+  #spareAllButLargest(): void {
+    let largest: Connection | undefined;
+    for (const connection of this.#stalls.keys())
+      if (connection.unframed.bytes > (largest?.unframed.bytes ?? 0)) largest = connection;
+    for (const connection of this.#stalls.keys()) {
+      if (connection === largest || this.limitOf(connection) !== 'client-query-buffer-total') continue;
+      connection.output.stalledSince = 0;
+      connection.output.aboveSince = 0;
+    }
   }
 
   #end(connection: Connection, { allowed }: Stall): void {
     this.#stalls.delete(connection);
     if (allowed !== 0) connection.watch(false);
   }
+}
+
+/** No limit stops the reading of less than one chunk. */
+function hasShortInput({ unframed }: Connection): boolean {
+  return unframed.queue === undefined && unframed.bytes < CHUNK_BYTES;
 }
 
 function isStuck(connection: Connection): boolean {

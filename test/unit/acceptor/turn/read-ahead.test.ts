@@ -150,6 +150,32 @@ it('does not read ahead for a link', async () => {
   expect((await readAll(stack, link)) === REPLIES.repeat(1000)).toBe(true);
 });
 
+it.each(['normal 1gb 256mb 60', 'normal 0 0 0', 'normal 0 1kb 60'])(
+  'closes only the largest client at the total, and the others get their full time again: %s',
+  async (clientOutputBufferLimit) => {
+    const stack = new Stack({ clientQueryBufferTotal: '8mb', clientOutputBufferLimit });
+    const early = await blocking(stack, 200);
+    await passSeconds(stack, 30);
+    const large = await blocking(stack, 2000);
+    await pass(stack, 20);
+    early.send(Buffer.concat(Array(100).fill(PAIR)));
+    const late = await blocking(stack, 400);
+    const clients = [early, large, late];
+    await passSeconds(stack, 59);
+    expect(stack.acceptor.readAhead.total.bytes).toBeLessThan(8.3 * MIB);
+    expect(clients.map(({ socket }) => socket.isEnded)).toEqual([false, false, false]);
+    expect(clients.map(({ hasUnsent }) => hasUnsent)).toEqual([true, true, true]);
+    await passSeconds(stack, 2);
+    expect(clients.map(({ socket }) => socket.isEnded)).toEqual([false, true, false]);
+    await passSeconds(stack, 59);
+    expect([early.hasUnsent, late.hasUnsent]).toEqual([false, false]);
+    expect([stack.parts.clients.inputLimitClosed, stack.parts.clients.outputLimitClosed]).toEqual([1, 0]);
+    expect((await readAll(stack, early)) === REPLIES.repeat(300)).toBe(true);
+    expect((await readAll(stack, late)) === REPLIES.repeat(400)).toBe(true);
+    expect(stack.acceptor.readAhead.total.bytes).toBe(0);
+  },
+);
+
 it('forgets the input of a client that leaves', async () => {
   const stack = new Stack();
   const client = await blocking(stack, 500);
