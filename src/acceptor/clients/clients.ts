@@ -229,7 +229,8 @@ export class Clients {
       const { connection, isGone } = client;
       if (isGone) continue;
       connection.onActive = this.#activate;
-      if (!client.isLink && this.#exceedsOutputLimit(client, now)) this.#closeForUnreadReplies(client);
+      if (!client.isLink && this.#exceedsHardLimit(client)) this.#closeForOutputLimit(client);
+      else if (!client.isLink && this.#isOutOfTime(client, now)) this.#closeForUnreadReplies(client);
       else if (isWorking(connection)) connection.noteActivity();
       for (const { name, willEnd } of connection.closed ? [] : connection.waitReasons)
         debugAssert(willEnd(connection), `something will end a client's wait for ${name}`);
@@ -314,15 +315,22 @@ export class Clients {
     this.close(client);
   }
 
-  #exceedsOutputLimit({ connection, isListening, replyBytes }: Client, now: number): boolean {
+  #exceedsHardLimit({ connection, isListening, replyBytes }: Client): boolean {
+    const { pubsub, normal } = this.#config.current.clientOutputBufferLimit;
+    const { buffered } = connection.output;
+    if (buffered > UNAUTHENTICATED_OUTPUT_MAX && !this.isAuthenticated(connection)) return true;
+    const { hardBytes } = isListening ? pubsub : normal;
+    return hardBytes > 0 && buffered + connection.heldBytes + replyBytes > hardBytes;
+  }
+
+  /** Whether it has been above the soft limit, or has taken no reply, for too long. */
+  #isOutOfTime({ connection, isListening }: Client, now: number): boolean {
     const { pubsub, normal } = this.#config.current.clientOutputBufferLimit;
     const { output } = connection;
     const { pending, buffered } = output;
     // Querying the socket is the most expensive step here, so skip it when possible.
     const taken = pending === 0 ? 0 : takenBy(connection);
-    if (buffered > UNAUTHENTICATED_OUTPUT_MAX && !this.isAuthenticated(connection)) return true;
     const limit = isListening ? pubsub : normal;
-    if (limit.hardBytes > 0 && buffered + connection.heldBytes + replyBytes > limit.hardBytes) return true;
     const needsTime = limit.softSeconds === 0 && this.inputLimitOf(connection) !== undefined;
     const timed = needsTime ? { ...limit, softBytes: 0, softSeconds: DEADLOCK_SECONDS } : limit;
     return exceedsOutputLimit(output, { pending, buffered, taken }, timed, now);

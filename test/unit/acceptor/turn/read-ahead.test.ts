@@ -176,6 +176,15 @@ it.each(['normal 1gb 256mb 60', 'normal 0 0 0', 'normal 0 1kb 60'])(
   },
 );
 
+it('blames the hard output limit, even if the client is at a limit on its input', async () => {
+  const stack = new Stack({ clientQueryBufferLimit: '2mb', clientOutputBufferLimit: 'normal 64kb 0 0' });
+  const client = await blocking(stack, 1000);
+  await pass(stack, 20);
+  expect(stack.acceptor.readAhead.limitOf(client.connection)).toBe('client-query-buffer-limit');
+  atOnce(stack.parts.clients.enforceLimits());
+  expect([stack.parts.clients.inputLimitClosed, stack.parts.clients.outputLimitClosed]).toEqual([0, 1]);
+});
+
 it('forgets the input of a client that leaves', async () => {
   const stack = new Stack();
   const client = await blocking(stack, 500);
