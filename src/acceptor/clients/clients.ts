@@ -21,7 +21,7 @@ const PROTECTED =
 export const TOO_MANY_CLIENTS = 'ERR max number of clients reached';
 /** Output buffer limit for unauthenticated clients, in bytes, as in Redis. */
 const UNAUTHENTICATED_OUTPUT_MAX = 1024;
-/** The time for a client at a limit on its input, where client-output-buffer-limit has none, as in Redis's own files. */
+/** How long a client at an input limit may take no reply, if `client-output-buffer-limit` sets no time. */
 const DEADLOCK_SECONDS = 60;
 const WARN_EVERY_MS = 10_000;
 /** A connection that has greeted like a node must be a link within this time, and before so many others have greeted. */

@@ -5,8 +5,6 @@ import type { RequestParts } from '../internal/parts.js';
 import type { StatsParts } from './parts.js';
 import { sumOfShards } from './sum-of-shards.js';
 
-export { sumOfShards };
-
 /** All values are bytes, for the whole node. Guests count with the size of their data. */
 export interface MemoryStats {
   /** Allocated blocks, the pages that contain them, and the pages not returned to the OS. */

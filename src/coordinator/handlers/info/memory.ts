@@ -6,8 +6,9 @@
 
 import type { Environment } from '../../../acceptor/environment.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
-import { memoryStats, sumOfShards } from '../../../acceptor/stats/memory-stats.js';
+import { memoryStats } from '../../../acceptor/stats/memory-stats.js';
 import type { StatsParts } from '../../../acceptor/stats/parts.js';
+import { sumOfShards } from '../../../acceptor/stats/sum-of-shards.js';
 import { humanBytes } from '../../../base/human-bytes.js';
 import { policyOf } from '../../../config/index.js';
 import type { FunctionParts } from '../../transactions/functions/libraries.js';

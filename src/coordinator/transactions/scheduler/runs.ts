@@ -10,7 +10,7 @@ import type { Environment } from '../../../acceptor/environment.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import { atOnce } from '../../../acceptor/scheduling/slices.js';
 import { runWork } from '../../../acceptor/scheduling/work.js';
-import { sumOfShards } from '../../../acceptor/stats/memory-stats.js';
+import { sumOfShards } from '../../../acceptor/stats/sum-of-shards.js';
 import { commandId } from '../../../config/commands/table.js';
 import { DISK_LOADS } from '../../../engine/layout/disk.js';
 import type { BlockingParts } from '../../blocking/blocking.js';
