@@ -352,6 +352,24 @@ describe('a bin that is not owned', () => {
     expect(await target.call(['MSET', here, 1, also, 2], node)).toBe('OK');
   });
 
+  it.each([0, 1])(
+    'rolls back a script and its transaction if it has declared the key, sent to node %i',
+    async (node) => {
+      await target.call(['MSET', away, 'old', here, 'old']);
+      await target.setStates([BIN], BIN_SEALED);
+      const script = ['EVAL', "redis.call('SET', KEYS[1], 'new') return redis.pcall('GET', KEYS[2])", 2, here, away];
+      const read = ['EVAL_RO', "return redis.call('GET', KEYS[1])", 1, away];
+      const slow = ['EVAL', `for i = 1, 3e6 do end ${script[1]}`, 2, here, away];
+      for (const words of [script, read, slow]) {
+        const replies = await target.pipeline([words, ['MULTI'], ['SET', here, 'new'], words, ['EXEC']], node);
+        expect([replies[0], replies[4]]).toEqual(
+          Array(2).fill(expect.stringMatching(/^-TRYAGAIN the script has not run/)),
+        );
+      }
+      expect(await target.call(['GET', here], node)).toBe('old');
+    },
+  );
+
   it('refuses memcached requests, silently with noreply', async () => {
     await source.setStates([BIN], BIN_ABSENT);
     const requests = `set ${away} 0 0 1 noreply\r\na\r\nget ${away}\r\nms ${away} 1 q\r\na\r\nget ${here}\r\n`;

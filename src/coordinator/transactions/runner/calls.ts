@@ -19,7 +19,7 @@ import { Effects } from './effects.js';
 import { ALLOW_CROSS_SLOT, ALLOW_OOM, CONFINED, EXPECTS_ALL, NO_WRITES, UNDECLARED } from './flags.js';
 import { ReplicatedCalls } from './level-4/replicated-calls.js';
 import { ORDERED, type Rewrite, SCANS } from './ordered/rewrites.js';
-import { Confinement, seesOnlyPart } from './reach.js';
+import { abortIfMoved, Confinement, isNotOwned, seesOnlyPart } from './reach.js';
 import type { CheckAccess, Denial, ScriptHost, ScriptRun } from './run.js';
 
 /** A command's name and arguments. The numbers are 32-bit integers. */
@@ -90,7 +90,7 @@ export class Calls {
     const callable = findCallable(words);
     if (callable === undefined || !this.#needsNoCheck(callable, words.length)) return this.#callChecked(words, raises);
     if (callable.isWrite && !this.hasWritten) this.#beginWriting();
-    return resultOf(this.session.call(callable.command, words, callable.first), raises);
+    return this.#resultOf(this.session.call(callable.command, words, callable.first), callable, words, raises);
   }
 
   /** Whether `#callChecked` would only pass the command to the session. */
@@ -115,7 +115,15 @@ export class Calls {
     if (callable.isWrite && !this.hasWritten) this.#beginWriting();
     const reply = callable.isInEngine ? this.#callEngine(callable, words) : this.#callAcceptor(callable, words);
     if (this.run.isMonitored) this.#show(callable, words);
-    return resultOf(reply, raises);
+    return this.#resultOf(reply, callable, words, raises);
+  }
+
+  #resultOf(reply: Reply, { command, first }: Callable, words: Words, raises: boolean): LuaValue {
+    if (!isError(reply)) return fromResp(reply);
+    // A script that is itself in the log must end as it once did.
+    if (this.#replicated === undefined && isNotOwned(reply))
+      abortIfMoved(this.run, this.session, command, words.slice(first).map(String));
+    return failed(fromResp(reply) as LuaTable, raises);
   }
 
   #checkReach({ command, first, coversDatabase }: Callable, words: Words): void {
@@ -249,12 +257,6 @@ export class Calls {
     this.session.database = database;
     return '+OK\r\n';
   }
-}
-
-function resultOf(reply: Reply, raises: boolean): LuaValue {
-  const value = fromResp(reply);
-  if (raises && isError(reply)) throw new LuaError(value);
-  return value;
 }
 
 function failed(error: LuaTable, raises: boolean): LuaTable {

@@ -19,10 +19,12 @@ const rolledBack = (why: string): Failure => new Failure(`ERR Script ${why}${ROL
 export const SHUT_DOWN = rolledBack('was stopped because the server is shutting down');
 export const SCRIPT_OOM = new Failure('OOM Script needs more memory than is left. Its writes were rolled back');
 export const THREAD_DIED = rolledBack('was stopped because its thread failed');
+const KEY_MOVED = new Failure('TRYAGAIN the script has not run, because its keys are moving to another group');
 
 const OUTCOMES: Partial<Record<AbortReason, ScriptOutcome>> = {
   write: WANTS_WRITE,
   slots: BEYOND_SLOT,
+  moved: KEY_MOVED,
   steps: rolledBack('exceeded script-max-steps'),
   stored: rolledBack('exceeded script-max-stored'),
   memory: rolledBack('exceeded script-max-memory'),
@@ -38,9 +40,9 @@ export function outcomeOf(reason: AbortReason): ScriptOutcome {
   return outcome;
 }
 
-/** Whether it is the outcome of a confined script. Nothing else of its transaction may then run. */
+/** Whether the script must run elsewhere, or be split. Nothing else of its transaction may then run. */
 export const hasReachedTooFar = (outcome: Failure): boolean =>
-  outcome === BEYOND_SLOT || outcome.text.startsWith(IN_OTHER_BIN);
+  outcome === BEYOND_SLOT || outcome === KEY_MOVED || outcome.text.startsWith(IN_OTHER_BIN);
 
 /** The acceptor serves nobody while it compiles, so it leaves larger sources to a script thread. */
 const INLINE_SOURCE_MAX = 64 * 1024;

@@ -247,7 +247,7 @@ function isRead({ isTransaction }: Runnable, run: PartsRun | undefined): boolean
   return !isTransaction && run?.results[0] !== undefined && run.results[0].hasWritten !== true;
 }
 
-/** A transaction of one script looks like a lone script, and must be refused as a whole if it is to be split. */
+/** A transaction of one script looks like a lone script, and must be refused as a whole if it is to run elsewhere. */
 function fail(proposal: Proposal, { isTransaction }: Runnable, failure: Failure): void {
   proposal.complete([[isTransaction || hasReachedTooFar(failure) ? REFUSED : FAILED, failure.text]]);
 }
