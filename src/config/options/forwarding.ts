@@ -12,6 +12,11 @@ export const FORWARDING = {
     summary: "split: a plain client's transaction or script over several slots runs command by command, under locks",
     live: true,
   }),
+  'cluster-cross-slot-strict': effective(boolean(), {
+    default: false,
+    summary: 'a split transaction or script that cannot be isolated gets an error',
+    live: true,
+  }),
   'cluster-keyspace-events': effective(oneOf('group', 'all'), {
     default: 'group',
     summary: "whose keyspace notifications a plain client gets: those of its node's group, or of all groups",

@@ -314,6 +314,23 @@ it('counts what it cannot isolate, and names each cause once', async () => {
   expect(far.output.match(/is not isolated, because/g)).toHaveLength(3);
 });
 
+it('with cluster-cross-slot-strict, gives an error to what it cannot isolate, and locks a batch', async () => {
+  const count = async () => Number(await infoField(far, 'cluster', 'cluster_cross_slot_unisolated'));
+  const before = await count();
+  await ask(far, 'CONFIG', 'SET', 'cluster-cross-slot-strict', 'yes');
+  onTestFinished(async () => void (await ask(far, 'CONFIG', 'SET', 'cluster-cross-slot-strict', 'no')));
+  const scan = ['EVAL', "redis.pcall('KEYS', '*') redis.call('INCR', KEYS[1])", 1, KEY];
+  for (const requests of [[scan], transaction(scan, ['INCR', FAR]), transaction(['DBSIZE'], ['INCR', FAR])])
+    expect(await pipe(far, ...requests)).toMatch(/^-CROSSSLOT 'cluster-cross-slot-strict' .* all keys/);
+  expect(await ask(far, 'EXISTS', KEY, FAR)).toBe(0);
+  const loop = "for i = 1, 1002 do redis.pcall('INCR', KEYS[1 + i % 2]) end";
+  expect(await pipe(far, ['EVAL', loop, 2, KEY, FAR])).toMatch(/^-UNKNOWNOUTCOME .* over 1000 steps/);
+  expect(await ask(far, 'MGET', KEY, FAR)).toEqual(['500', '500']);
+  const batch = transaction(...[1, 2, 3, 4, 5].map((i) => ['SET', `key:${i}`, i]));
+  expect(await pipe(far, ...batch)).toEqual(Array(5).fill('OK'));
+  expect(await count()).toBe(before);
+});
+
 it('ends the locks of a frozen holder and of a long script, and no later step of the first runs', {
   timeout: 180_000,
 }, async () => {

@@ -16,7 +16,7 @@ import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer } from './lo
 /** A unit gives up its locks after this many steps, or when it has spent this many periods between them. */
 const STEPS_MAX = 1000;
 const COMPUTING_PERIODS_MAX = 4;
-/** A unit with fewer steps keeps its locks however slow those are: an election must not cost a lock's script its isolation. */
+/** A unit with fewer steps keeps its locks however long they take, so that a short script stays isolated through an election. */
 const SLOW_STEPS_MIN = 32;
 /** How long a unit with locks first waits for further ones. It doubles with each attempt, up to a period. */
 const PATIENCE_MS = 15;
@@ -56,6 +56,7 @@ export interface LockClientPorts<Channel> {
   readonly setTimer: SetTimer;
   readonly ownerOf: (lock: LockId) => GroupId;
   readonly open: (group: GroupId) => Channel;
+  /** Called when the unit has given up its locks. It may throw a Failure, which ends the unit. */
   readonly onUnisolated: (reason: Unisolated) => void;
 }
 

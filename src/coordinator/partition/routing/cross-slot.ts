@@ -26,7 +26,7 @@ export class CrossSlot {
   refusals = 0;
   partialScripts = 0;
   splitUnits = 0;
-  /** Those of them that have given up their locks. */
+  /** Those of them that were not isolated. */
   unisolatedUnits = 0;
 
   constructor(server: Parts, table: RouteTable) {

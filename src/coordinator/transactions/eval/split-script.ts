@@ -60,6 +60,9 @@ export function mayFailPartly(command: Command, args: readonly unknown[], error:
   return mayWrite(command) && (isDivided || error.startsWith('UNKNOWNOUTCOME '));
 }
 
+/** A call's first argument, with its database. */
+const nameOfKey = ({ database, args }: SplitCall): string => `${database} ${args[0]}`;
+
 /** Whether the command has one key, its first argument, and may leave that as it is. */
 function looksAtKey(command: Command, args: readonly Uint8Array[]): boolean {
   if (command.name === 'set') return args.slice(2).some((arg) => isWord(arg, 'nx'));
@@ -108,14 +111,12 @@ export async function runSplit(context: CommandContext<SplitParts>): Promise<Ans
   const risk = await server.slices.run(planLocks(server, unit, run));
   if (risk === 'known' && !isReadOnly) unit.locks.wanted.add(ESCALATION_LOCK);
   const script = new SplitScript(server, client, unit, run);
-  const { lateScripts } = server.routing.locks as NodeLocks;
-  // Another run may lock late while this one waits for a thread.
-  script.escalates = () => risk === 'unknown' || (risk === 'unlikely' && lateScripts.riskOf(nameOf(run)) === 'known');
+  script.mayEscalate = risk === 'unknown' || risk === 'unlikely';
   const answer = await unit.run(
     () => script.attempt(false),
     (error) => script.failure(error),
   );
-  if (risk !== 'none') lateScripts.note(nameOf(run), unit.locks);
+  if (risk !== 'none') (server.routing.locks as NodeLocks).lateScripts.note(nameOf(run), unit.locks);
   return script.finish(answer);
 }
 
@@ -124,12 +125,12 @@ export class SplitScript {
   readonly #client: Client;
   readonly #unit: SplitUnit;
   readonly #run: ScriptRun;
-  /** Whether it takes ESCALATION_LOCK before its first write. */
-  escalates = (): boolean => false;
+  /** Its first write takes ESCALATION_LOCK, unless a deadlock is unlikely by then. */
+  mayEscalate = false;
   #mayHaveWritten = false;
   #expiryWaits = 0;
-  /** The first arguments of this attempt's calls, each with its database. */
-  readonly #seen = new Set<string>();
+  /** By `nameOfKey`, for all calls of this attempt: the earliest time at which a key that was found can expire. */
+  readonly #expiries = new Map<string, number>();
   /** Makes the reply of the last attempt, and publishes its messages. */
   #release: (() => Answer) | undefined;
 
@@ -144,7 +145,7 @@ export class SplitScript {
   async attempt(isNested: boolean): Promise<Answer> {
     const { executor, scripts } = this.#server;
     const [client, run] = [this.#client, this.#run];
-    this.#seen.clear();
+    this.#expiries.clear();
     this.#expiryWaits = 0;
     const outcome = await executor.runSplit(
       { client, run, ask: (...question) => scripts.ask(client, ...question), call: this.#call },
@@ -171,15 +172,16 @@ export class SplitScript {
    */
   async #send(command: Command, args: readonly Uint8Array[], asked: SplitCall): Promise<Received[] | Failure> {
     const unit = this.#unit;
-    const name = `${asked.database} ${asked.args[0]}`;
-    const isWatched = !unit.locks.isUnlocked && (this.#run.flags & NO_WRITES) === 0 && !this.#seen.has(name);
-    if (isWatched) this.#seen.add(name);
+    const name = nameOfKey(asked);
+    const isWatched = !unit.locks.isUnlocked && (this.#run.flags & NO_WRITES) === 0 && !this.#expiries.has(name);
+    if (isWatched) this.#expiries.set(name, Number.POSITIVE_INFINITY);
     if (!isWatched || !looksAtKey(command, args)) return unit.call(command, args, asked);
     const lock = lockOfKey(asked.database, args[0] as Uint8Array);
     const requests: Words[] = [
       ['pttl', args.slice(0, 1)],
       [command.name, args],
     ];
+    const askedAt = this.#server.elapsed();
     const sent = await unit.send(
       requests.map((request) => ({ lock, requests: [request] })),
       asked,
@@ -189,8 +191,11 @@ export class SplitScript {
     const [ttl, reply] = sent as [Received, Received];
     const leftMs = ttl instanceof Failure ? -1 : Number(Buffer.concat(ttl).toString('latin1', 1));
     const isRepeatable = !mayWrite(command) || NOT_SET.some((text) => begins(reply, text));
-    if (!(leftMs >= 0 && leftMs < EXPIRY_MARGIN_MS && isRepeatable)) return [reply];
-    if (++this.#expiryWaits > EXPIRY_WAITS_MAX) return [reply];
+    if (!(leftMs >= 0)) return [reply];
+    if (leftMs >= EXPIRY_MARGIN_MS || !isRepeatable || ++this.#expiryWaits > EXPIRY_WAITS_MAX) {
+      this.#expiries.set(name, askedAt + leftMs);
+      return [reply];
+    }
     await after(leftMs + 2);
     return unit.call(command, args, asked);
   }
@@ -200,12 +205,19 @@ export class SplitScript {
     const command = commandById(asked.command) as Command;
     const args: Uint8Array[] = asked.args.map((word) => Buffer.from(word, 'latin1'));
     if (command.name === 'scan' && !args.some((arg) => isWord(arg, 'count'))) args.push(...SCAN_COUNT);
-    if (!locks.hasEffects && mayWrite(command) && this.escalates()) locks.wanted.add(ESCALATION_LOCK);
+    const { lateScripts } = this.#server.routing.locks as NodeLocks;
+    const isFirstWrite = !locks.hasEffects && mayWrite(command);
+    if (isFirstWrite && this.mayEscalate && lateScripts.riskOf(nameOf(this.#run)) !== 'unlikely')
+      locks.wanted.add(ESCALATION_LOCK);
+    const expiresAt = this.#expiries.get(nameOfKey(asked));
     const sent = await this.#send(command, args, asked);
     if (sent instanceof Failure) return sent;
     const reply = sent[0] as Received;
     const error = errorOf(reply);
     this.#mayHaveWritten ||= error === undefined ? mayWrite(command) : mayFailPartly(command, args, error);
+    const hasExpired = expiresAt !== undefined && this.#server.elapsed() >= expiresAt;
+    const unisolated = hasExpired ? this.#unit.loseIsolation('expiry') : undefined;
+    if (unisolated !== undefined) return unisolated;
     // As on one server, a script may catch the refusal of its first write for memory.
     const isFatal = (text: string): boolean =>
       isInterruption(text) && (this.#mayHaveWritten || !text.startsWith('OOM '));

@@ -38,11 +38,14 @@ export interface UnitOptions {
   readonly sendsScripts: boolean;
 }
 
-const WARNINGS: Readonly<Record<Unisolated | 'batch', readonly [why: string, action: string]>> = {
+type Cause = Unisolated | 'batch' | 'expiry';
+
+const WARNINGS: Readonly<Record<Cause, readonly [why: string, action: string]>> = {
   long: ['it has over 1000 steps, or takes too long', 'divide it, or give its keys one hash tag'],
   deadlock: ['it has waited in vain for an undeclared key', 'declare all its keys in KEYS'],
   'all keys': ['it calls a command on all keys, such as SCAN', 'none, if it only clears a cache'],
   batch: ['it only sets or deletes many keys, like an MSET', 'none, if it only fills a cache'],
+  expiry: ['a key may have expired between its steps', 'set the expiry after the last write to the key'],
   'earlier release': ['a group is led by an earlier release', 'finish the upgrade'],
 };
 
@@ -54,6 +57,7 @@ export class SplitUnit {
   /** That of the present step. */
   #dialect: Dialect = { database: 0, protocol: 2 };
   #own: OwnConnection | undefined;
+  #isIsolated = true;
 
   constructor(server: Parts, client: Client, { name, isReadOnly, sendsScripts }: UnitOptions) {
     const { routing } = server;
@@ -64,15 +68,23 @@ export class SplitUnit {
       isShared: isReadOnly,
       checksUser: sendsScripts,
       dialect: () => this.#dialect,
-      onUnisolated: (reason) => this.noteUnisolated(reason),
+      onUnisolated: (reason) => {
+        const error = this.loseIsolation(reason);
+        if (error !== undefined) throw error;
+      },
     });
   }
 
-  noteUnisolated(reason: Unisolated | 'batch'): void {
-    const { routing, log } = this.#server;
-    const [message, action] = WARNINGS[reason];
-    routing.crossSlot.unisolatedUnits++;
-    log.warningOnce(`A split transaction or script is not isolated, because ${message}`, { name: this.#name, action });
+  /** Counts a unit that goes on without isolation. With `cluster-cross-slot-strict`, returns the error that ends it instead. */
+  loseIsolation(cause: Cause): Failure | undefined {
+    const { routing, log, config } = this.#server;
+    const [why, action] = WARNINGS[cause];
+    if (config.current.clusterCrossSlotStrict)
+      return new Failure(`CROSSSLOT 'cluster-cross-slot-strict' requires isolation, but ${why}`);
+    if (this.#isIsolated) routing.crossSlot.unisolatedUnits++;
+    this.#isIsolated = false;
+    log.warningOnce(`A split transaction or script is not isolated, because ${why}`, { name: this.#name, action });
+    return undefined;
   }
 
   /**

@@ -73,7 +73,7 @@ export class SplitTransaction<Parts extends TransactionParts> {
     this.#context = context;
     this.#handlers = handlers;
     this.#commands = commands;
-    this.#isBatch = isBatch(commands);
+    this.#isBatch = !context.server.config.current.clusterCrossSlotStrict && isBatch(commands);
     this.#unit = new SplitUnit(context.server, context.client, {
       name: 'transaction',
       isReadOnly: !commands.some(({ command }) => mayWrite(command)),
@@ -92,7 +92,7 @@ export class SplitTransaction<Parts extends TransactionParts> {
     if (!this.#isBatch) yield* settled(server.routing.runAlone(connection));
     connection.command.setDiverted(true);
     if (!this.#isBatch) return yield* this.#runLocked();
-    this.#unit.noteUnisolated('batch');
+    this.#unit.loseIsolation('batch');
     try {
       return yield* this.#attempt();
     } finally {
