@@ -320,8 +320,8 @@ it('with cluster-cross-slot-strict, gives an error to what it cannot isolate, an
   await ask(far, 'CONFIG', 'SET', 'cluster-cross-slot-strict', 'yes');
   onTestFinished(async () => void (await ask(far, 'CONFIG', 'SET', 'cluster-cross-slot-strict', 'no')));
   const scan = ['EVAL', "redis.pcall('KEYS', '*') redis.call('INCR', KEYS[1])", 1, KEY];
-  for (const requests of [[scan], transaction(scan, ['INCR', FAR]), transaction(['DBSIZE'], ['INCR', FAR])])
-    expect(await pipe(far, ...requests)).toMatch(/^-CROSSSLOT 'cluster-cross-slot-strict' .* all keys/);
+  for (const requests of [[scan], transaction(scan, ['INCR', FAR]), transaction(['INCR', FAR], ['DBSIZE'])])
+    expect(await pipe(far, ...requests)).toMatch(/^-CROSSSLOT .* all keys.*'cluster-cross-slot-strict'/);
   expect(await ask(far, 'EXISTS', KEY, FAR)).toBe(0);
   const loop = "for i = 1, 1002 do redis.pcall('INCR', KEYS[1 + i % 2]) end";
   expect(await pipe(far, ['EVAL', loop, 2, KEY, FAR])).toMatch(/^-UNKNOWNOUTCOME .* over 1000 steps/);

@@ -41,13 +41,18 @@ export interface UnitOptions {
 type Cause = Unisolated | 'batch' | 'expiry';
 
 const WARNINGS: Readonly<Record<Cause, readonly [why: string, action: string]>> = {
-  long: ['it has over 1000 steps, or takes too long', 'divide it, or give its keys one hash tag'],
+  long: [
+    'it has over 1000 steps, computes for over a second, or has slow steps',
+    'divide it, or give its keys one hash tag',
+  ],
   deadlock: ['it has waited in vain for an undeclared key', 'declare all its keys in KEYS'],
-  'all keys': ['it calls a command on all keys, such as SCAN', 'none, if it only clears a cache'],
+  'all keys': ['it calls a command on all keys, such as SCAN, DBSIZE or FLUSHDB', 'none, if it only clears a cache'],
   batch: ['it only sets or deletes many keys, like an MSET', 'none, if it only fills a cache'],
   expiry: ['a key may have expired between its steps', 'set the expiry after the last write to the key'],
   'earlier release': ['a group is led by an earlier release', 'finish the upgrade'],
 };
+
+export const coversAllKeys = (command: Command): boolean => !hasKeys(command) && command.place !== 'anywhere';
 
 export class SplitUnit {
   readonly #server: Parts;
@@ -80,7 +85,7 @@ export class SplitUnit {
     const { routing, log, config } = this.#server;
     const [why, action] = WARNINGS[cause];
     if (config.current.clusterCrossSlotStrict)
-      return new Failure(`CROSSSLOT 'cluster-cross-slot-strict' requires isolation, but ${why}`);
+      return new Failure(`CROSSSLOT this request cannot be isolated, because ${why} (see 'cluster-cross-slot-strict')`);
     if (this.#isIsolated) routing.crossSlot.unisolatedUnits++;
     this.#isIsolated = false;
     log.warningOnce(`A split transaction or script is not isolated, because ${why}`, { name: this.#name, action });
@@ -133,8 +138,7 @@ export class SplitUnit {
     // An MSET that lacks a value is refused as a whole.
     const isIncomplete = splitOf(command) !== undefined && args.length % (command.keys[0]?.step ?? 1) !== 0;
     if (lock === undefined || isIncomplete || this.locks.isUnlocked) {
-      const coversAll = !hasKeys(command) && command.place !== 'anywhere';
-      const error = coversAll ? await this.locks.unlock('all keys').catch(asFailure) : undefined;
+      const error = coversAllKeys(command) ? await this.locks.unlock('all keys').catch(asFailure) : undefined;
       return error ?? this.sendUnlocked([requests], dialect);
     }
     if (locks.length === 1) return this.send([{ lock, requests }], dialect, mayWrite(command));

@@ -36,7 +36,7 @@ import {
   prepareSplit,
   SplitScript,
 } from '../eval/split-script.js';
-import { SplitUnit } from '../eval/split-unit.js';
+import { coversAllKeys, SplitUnit } from '../eval/split-unit.js';
 import { nameOf } from '../scripts/needs.js';
 import { runLocal } from './local-commands.js';
 import type { TransactionParts } from './parts.js';
@@ -88,6 +88,10 @@ export class SplitTransaction<Parts extends TransactionParts> {
       const refusal = yield* checkAgain(server, client, queued);
       if (refusal !== undefined) return execAbort(refusal.text);
     }
+    // At its step, the refusal would leave the transaction half done.
+    const coversAll = this.#commands.some((queued) => !isOnAcceptor(queued) && coversAllKeys(queued.command));
+    const refusal = coversAll ? this.#unit.loseIsolation('all keys') : undefined;
+    if (refusal !== undefined) return refusal;
     server.routing.crossSlot.splitUnits++;
     if (!this.#isBatch) yield* settled(server.routing.runAlone(connection));
     connection.command.setDiverted(true);
