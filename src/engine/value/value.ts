@@ -8,7 +8,7 @@ import { bytesSavedBy, isCompressed } from "../compression/value";
 import { earliestExpiry, hasLiveEntry } from "../dict/expiry";
 import { asTrie, Dict, dictSize, isTrie } from "../dict/header";
 import { cloneDict } from "../dict/version";
-import { isCold } from "../disk/stub";
+import { isCold, stubOf } from "../disk/stub";
 import { fieldTimerMoved, hasFieldTimer, startFieldTimer, stopFieldTimer } from "../expiry/field-timer";
 import { dropBlob, shareBlob } from "../keyspace/blob";
 import { databaseRoot, USE_LIVE } from "../keyspace/databases";
@@ -79,6 +79,8 @@ export function weightOfItem(item: usize): u32 {
 
 /** At least an item's weight, and at least the length of its content. Admission to the log estimates with it. */
 export function expandedWeight(item: usize): u32 {
+  // A stub looks like a compressed value, but has no table of blocks for `bytesSavedBy` to subtract.
+  if (isCold(item)) return weightOfItem(item) + stubOf(item).length;
   const saved = isCompressed(item) ? bytesSavedBy(storedData(item)) : isHashTrie(item) ? asTrie(dictOf(item)).saved : 0;
   return <u32>min<i64>(<i64>weightOfItem(item) + max(saved, 0), u32.MAX_VALUE);
 }

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { BURST, GRANTED, SPENT } from '../../../src/disk/memory.js';
 import { diskCounts, noise, SPILLS_ALL } from '../../support/disk-cache.js';
+import { checkQueues } from '../../support/queues.js';
 import { type Arg, request } from '../../support/resp.js';
 import { Stack, type StackOptions } from '../../support/stack.js';
 import type { SteppedDisk } from '../../support/stepped-disk.js';
@@ -65,6 +66,14 @@ function send(stack: Stack, ...requests: readonly (string | Arg[])[]): () => Pro
     return client.takeReplies().map((reply) => reply.toString('latin1'));
   };
 }
+
+it('counts a cold value of over 1 MiB with at least its length', async () => {
+  const stack = newCache({ maxmemory: 64 * MIB, ...SPILLS_ALL });
+  await fill(stack, ['long'], MIB + 240);
+  await housekeep(stack);
+  expect((await counts(stack)).keys).toBe(1);
+  checkQueues(stack);
+});
 
 it('writes a value that has come back again only if it has changed', async () => {
   const stack = newCache({ diskCache: 256 * MIB });
