@@ -2,7 +2,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { InProcessClient } from '../../dist/acceptor/clients/in-process/client.js';
 import { InProcessConnection } from '../../dist/acceptor/clients/in-process/connection.js';
@@ -311,6 +311,47 @@ it.each<Mode>([
   const groups = ['EVAL', 'MULTI', 'EVAL without keys'].map((kind, i) => WRITES[kind]?.(TAGS[i] as string) ?? []);
   await racers.frozen(() => Promise.all(racers.start(groups)));
   expect(await send(racers.control, [['LRANGE', 'list', 0, -1]])).toEqual(['a', 'b', 'c']);
+});
+
+describe('on a single node with a log, a read that arrives during a long script', () => {
+  const READERS: Requests[] = [[['WATCH', 'list']], [['OBJECT', 'REFCOUNT', 'list']], ...Object.values(READS)];
+
+  async function stalled(busyReplyThreshold: number) {
+    const racers = await Racers.start({ shards: 1, appendonly: true, busyReplyThreshold });
+    onTestFinished(() => racers.close());
+    const script = await racers.node.stall("redis.call('RPUSH', 'list', 'a')");
+    const log = racers.node.server.parts.replication();
+    const needReadIndex = (arrives: Promise<void>) => {
+      vi.spyOn(log.lane, 'isCurrent').mockReturnValue(false);
+      vi.spyOn(log.lane.reads, 'wait').mockReturnValue(arrives);
+    };
+    return { racers, script, log, needReadIndex };
+  }
+
+  it.each([false, true])('follows its write, however late that commits (needs a read index: %s)', async (needs) => {
+    const { racers, script, log, needReadIndex } = await stalled(0);
+    let allow = () => {};
+    if (needs) needReadIndex(new Promise((resolve) => (allow = resolve)));
+    const tell = log.tell.bind(log);
+    vi.spyOn(log, 'tell').mockImplementation(async (news) => {
+      if (news.action === 'propose') {
+        allow();
+        for (let turn = 0; turn < 50; turn++) await nextTurn();
+      }
+      tell(news);
+    });
+    const replies = racers.start(READERS);
+    await script.finish();
+    expect((await Promise.all(replies)).map(String)).toEqual(['OK', ...READERS.slice(1).map(() => '1')]);
+    expect(await send(racers.client(0), READS.MULTI as Requests)).toEqual([1]);
+  });
+
+  it('gets BUSY, even if its read index never comes', async () => {
+    const { racers, needReadIndex } = await stalled(1000);
+    needReadIndex(new Promise(() => {}));
+    for (const reply of await Promise.all(racers.start(READERS))) expect(reply).toContain('BUSY');
+    expect(await send(racers.control, [['SCRIPT', 'KILL']])).toBe('OK');
+  });
 });
 
 it('a truncated datagram that has had to wait does not swallow the next one', async () => {

@@ -66,8 +66,9 @@ export interface ReplicationOptions {
   /** Runs transactions and scripts (transactions/logged). */
   readonly units: {
     readonly isIdle: boolean;
-    readonly isQueued: boolean;
-    whenPlaced(): Promise<void>;
+    readonly holdsReads: boolean;
+    /** Resolves to an error if a script has run for too long. */
+    whenPlaced(): Promise<string | undefined>;
     apply(next: UnitsNext, done: () => void): Promise<void>;
     refuse(data: Uint8Array, error: string): void;
     flush(): void;
@@ -274,7 +275,14 @@ export class Replication {
 
   /** Like `LogLane.mayRead`, for a unit, which may have been framed behind others that wait for a dry run. */
   mayRead(connection: Connection, arrival?: number): boolean {
-    return !this.#options.units.isQueued && this.lane.mayRead(connection, arrival);
+    return !this.#options.units.holdsReads && this.lane.mayRead(connection, arrival);
+  }
+
+  /** Like `mayRead`, but accepts neither stale data nor a follower's lease. */
+  isCurrentFor(connection: Connection): boolean {
+    const { lane } = this;
+    if (this.#options.units.holdsReads) return false;
+    return (lane.reads.isConfirmed(connection) && lane.readBarrier() === 'acknowledged') || lane.isCurrent();
   }
 
   /** A read barrier: resolves once reads are up to date. Rejects with an error for the client. */
@@ -289,7 +297,9 @@ export class Replication {
 
   async #barrier(needsNewest: boolean): Promise<void> {
     const { lane } = this;
-    if (this.#options.units.isQueued) await this.#options.units.whenPlaced();
+    const { units } = this.#options;
+    const error = units.holdsReads ? await units.whenPlaced() : undefined;
+    if (error !== undefined) throw new Error(error);
     if (lane.isCurrent() || (!needsNewest && lane.leased.coversAll() && lane.reads.isEmpty)) return;
     const confirmed = lane.reads.wait(needsNewest, lane.readBarrier());
     lane.proposals.publish();

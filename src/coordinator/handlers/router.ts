@@ -487,9 +487,7 @@ export class CommandRouter<Parts extends RouterParts>
     if (writes) return this.#afterServing(replication.change(context, goOn));
     // A read keeps its place behind the connection's writes by going along with them.
     if (connection.isInLog && !connection.isDoneHere) return replication.change(context, goOn);
-    const { lane } = replication;
-    const isConfirmed = lane.reads.isConfirmed(connection) && lane.readBarrier() === 'acknowledged';
-    if (isConfirmed || lane.isCurrent()) return this.#spread(context);
+    if (replication.isCurrentFor(connection)) return this.#spread(context);
     // A READONLY client's MGET comes this way while the node is down.
     if (this.#server.gate.downError !== undefined && replication.lane.mayRead(connection)) return this.#spread(context);
     return replication.readable().then(

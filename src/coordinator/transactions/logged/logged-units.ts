@@ -118,12 +118,12 @@ export class LoggedUnits {
     void this.#server.slices.run(this.#proposer.refuse(data, error));
   }
 
-  /** Whether later requests wait for a dry run. */
-  get isQueued(): boolean {
-    return this.#dryRuns.isUnplaced;
+  /** Whether reads wait for a dry run. */
+  get holdsReads(): boolean {
+    return this.#dryRuns.holdsReads;
   }
 
-  whenPlaced(): Promise<void> {
+  whenPlaced(): Promise<string | undefined> {
     return this.#dryRuns.whenPlaced();
   }
 

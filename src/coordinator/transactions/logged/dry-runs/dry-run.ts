@@ -58,6 +58,8 @@ export class DryRun implements Unit {
   readonly isLong: boolean;
   readonly isOrdered: boolean;
   ready: Promise<void> | undefined;
+  /** It has begun to run, and keeps the shards locked until it ends. */
+  hasShards = false;
   readonly #owner: DryRunOwner;
   readonly #log: Replication;
   readonly #recorded: Recorded[] = [];
@@ -89,11 +91,15 @@ export class DryRun implements Unit {
 
   *#run(execution: Execution, mark: Mark): Work<Progress> {
     const { server, recorder, entries } = this.#owner;
+    this.hasShards = true;
     try {
       const isHeld = yield* this.#record(execution);
       execution.session.rollback();
       execution.session.recording = undefined;
-      if (this.#recorded.length === 0) return isHeld ? AGAIN : DONE;
+      if (this.#recorded.length === 0) {
+        this.hasShards = !isHeld;
+        return isHeld ? AGAIN : DONE;
+      }
       const draft = { mark, requests: this.#recorded, segments: this.#runner.segments, wakes: this.#wakes };
       const scripts = this.#scriptsThatWrote();
       const entry = scripts && entries.write(mark, this.#runner.segments, this.#end, scripts);

@@ -61,10 +61,12 @@ export class DryRunQueue implements DryRunOwner {
   /** The index of this queue's last entry that has been applied. */
   #lastIndex = 0;
   #isScheduled = false;
+  /** The run that was submitted last, until it has ended. */
+  #current: DryRun | undefined;
   /** The request that was added last, while the queue is busy. */
   #newest: Request | undefined;
   /** Reads that wait for the queue, oldest first, each with the last request before it. */
-  readonly #reads = new Map<() => void, Request | undefined>();
+  readonly #reads = new Map<(error: string | undefined) => void, Request | undefined>();
 
   constructor(server: Parts, bodies: Bodies) {
     this.server = server;
@@ -83,6 +85,14 @@ export class DryRunQueue implements DryRunOwner {
   get isUnplaced(): boolean {
     const isBusy = this.#state === 'running' || this.#state === 'proposed' || this.waiting.length !== 0;
     return isBusy && !this.server.dispatcher.order.isAllPlaced && this.#log.lane.end.tail !== undefined;
+  }
+
+  /**
+   * Whether a read must wait for `whenPlaced`. A run's long lock does not suffice: it ends before a proposed entry has
+   * been applied, and a read that is delayed on its way to the lock may come in between.
+   */
+  get holdsReads(): boolean {
+    return this.isUnplaced || (this.#current?.hasShards === true && this.#current.isOrdered);
   }
 
   get #log(): Replication {
@@ -112,16 +122,16 @@ export class DryRunQueue implements DryRunOwner {
   }
 
   /** Lets the reads go on that have arrived before all of `later`. */
-  #releaseReads(later: readonly (Request | undefined)[] = []): void {
+  #releaseReads(later: readonly (Request | undefined)[] = [], error?: string): void {
     for (const [resolve, last] of this.#reads) {
       if (later.includes(last)) return;
       this.#reads.delete(resolve);
-      resolve();
+      resolve(error);
     }
   }
 
-  /** Resolves when a read can no longer overtake the requests that are queued now. */
-  whenPlaced(): Promise<void> {
+  /** Resolves when a read can no longer overtake the requests that are queued now, or with a BUSY error. */
+  whenPlaced(): Promise<string | undefined> {
     return new Promise((resolve) => this.#reads.set(resolve, this.#newest));
   }
 
@@ -183,7 +193,8 @@ export class DryRunQueue implements DryRunOwner {
     }
     this.#state = 'running';
     this.#keepOrder();
-    units.submit(new DryRun(this, this.#log));
+    this.#current = new DryRun(this, this.#log);
+    units.submit(this.#current);
   }
 
   #release(): void {
@@ -203,13 +214,14 @@ export class DryRunQueue implements DryRunOwner {
       const { busy, busyError } = dispatcher.longLocks;
       if (busy.isEmpty) return;
       refuse(this.waiting.splice(1), busyError);
-      this.#releaseReads();
+      this.#releaseReads([], busyError);
     }, config.current.clusterTick);
     return () => clearInterval(timer);
   }
 
   ended({ error, draft, entry, outcomes, replayMicros }: DryRunResult): void {
     debugAssert(this.#state === 'running', 'there is one dry run at a time');
+    this.#current = undefined;
     this.#state = 'idle';
     if (error !== undefined) refuse(this.waiting.splice(0), error);
     if (draft !== undefined && entry !== undefined) {
