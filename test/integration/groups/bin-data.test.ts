@@ -2,8 +2,9 @@
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { loadFlushedImport, saveFlushedImport } from '../../../dist/coordinator/partition/data/flushed-import.js';
+import { CONFINED } from '../../../dist/coordinator/transactions/runner/flags.js';
 import { slotOfText } from '../../../src/base/slots.js';
 import { commandId } from '../../../src/config/commands/table.js';
 import { BIN_ABSENT, BIN_IMPORTING, BIN_OWNED, BIN_SEALED } from '../../../src/engine/layout/bins.js';
@@ -369,6 +370,38 @@ describe('a bin that is not owned', () => {
       expect(await target.call(['GET', here], node)).toBe('old');
     },
   );
+
+  const writeAndCall = (call: string): Word[] => [
+    'EVAL',
+    `redis.call('SET', '${here}', 'new') redis.pcall(${call})`,
+    0,
+  ];
+
+  it.each([0, 1])('rolls back a script that was routed while the group had all keys, on node %i', async (node) => {
+    onTestFinished(() => void vi.restoreAllMocks());
+    await target.call(['MSET', away, 'old', here, 'old']);
+    await target.setStates([BIN], BIN_SEALED);
+    vi.spyOn(target.nodes[node]?.server.parts.groups, 'isPartitioned', 'get').mockReturnValue(true);
+    for (const call of [`'GET', '${away}'`, `'DEL', '${also}', '${away}'`, "'KEYS', '*'", "'FLUSHDB'"])
+      expect(await target.call(writeAndCall(call), node), call).toMatch(/^-TRYAGAIN the script has not run/);
+    expect(await target.call(['GET', here], node)).toBe('old');
+    await target.setStates([], BIN_OWNED);
+    expect(await target.call(writeAndCall("'KEYS', '*'"), node)).toBe(null);
+    expect(await target.call(['GET', here], node)).toBe('new');
+  });
+
+  it('names the bin that a confined script has lost, so that its node can send it there', async () => {
+    onTestFinished(() => void vi.restoreAllMocks());
+    await target.setStates([BIN], BIN_SEALED);
+    const { scripts } = target.parts;
+    const describeRun = scripts.describe.bind(scripts);
+    vi.spyOn(scripts, 'describe').mockImplementation((...args) => {
+      const run = describeRun(...args);
+      return { ...run, flags: run.flags | CONFINED };
+    });
+    const reply = await target.call(['EVAL', "return redis.pcall('SET', KEYS[1], 'new')", 1, away]);
+    expect(reply).toBe(`-CROSSSLOT the script has not run, because this group does not own bin ${BIN}`);
+  });
 
   it('refuses memcached requests, silently with noreply', async () => {
     await source.setStates([BIN], BIN_ABSENT);

@@ -16,10 +16,10 @@ import { commandError, errorTable, fail } from './convert/errors.js';
 import { fromResp, isError, replyOf } from './convert/from-resp.js';
 import { doubleToText } from './convert/text.js';
 import { Effects } from './effects.js';
-import { ALLOW_CROSS_SLOT, ALLOW_OOM, CONFINED, EXPECTS_ALL, NO_WRITES, UNDECLARED } from './flags.js';
+import { ALLOW_CROSS_SLOT, ALLOW_OOM, CONFINED, EXPECTS_ALL, NO_WRITES, UNDECLARED, UNDIVIDED } from './flags.js';
 import { ReplicatedCalls } from './level-4/replicated-calls.js';
 import { ORDERED, type Rewrite, SCANS } from './ordered/rewrites.js';
-import { abortIfMoved, Confinement, isNotOwned, seesOnlyPart } from './reach.js';
+import { abortIfAnyMoved, abortIfMoved, Confinement, isNotOwned, seesOnlyPart } from './reach.js';
 import type { CheckAccess, Denial, ScriptHost, ScriptRun } from './run.js';
 
 /** A command's name and arguments. The numbers are 32-bit integers. */
@@ -128,6 +128,7 @@ export class Calls {
 
   #checkReach({ command, first, coversDatabase }: Callable, words: Words): void {
     this.#confinement?.check(this.session, command, words.slice(first).map(String));
+    if (coversDatabase && (this.run.flags & UNDIVIDED) !== 0) abortIfAnyMoved(this.session);
     if (coversDatabase && (this.run.flags & EXPECTS_ALL) !== 0 && seesOnlyPart(this.session, command))
       this.effects.notePartial();
   }

@@ -12,6 +12,10 @@ export const COMPILE_ONLY = 64;
 export const CONFINED = 128;
 /** Its client takes the node for the whole cluster, so a call that covers only this group is reported. */
 export const EXPECTS_ALL = 256;
+/** It was routed while its group had all keys, so the run is aborted at a call that misses any (reach.ts). */
+export const UNDIVIDED = 512;
+/** The flags that say how far a run may reach. */
+export const REACH_FLAGS = CONFINED | EXPECTS_ALL | UNDIVIDED;
 
 /** In the order in which FUNCTION LIST shows them. */
 export const FLAGS_BY_NAME: ReadonlyMap<string, number> = new Map([

@@ -3,13 +3,14 @@ import { slotOfText } from '../../../base/slots.js';
 import { NO_SLOT, SEVERAL_SLOTS, slotOfRequest } from '../../../config/commands/request-slot.js';
 import type { Command } from '../../../config/commands/table.js';
 import { TEXTS } from '../../../config/commands/texts.js';
+import { BINS } from '../../../engine/layout/bins.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import { binOf } from '../../partition/protocol/map.js';
 import { MAY_REACH, reachRefusal } from '../../partition/routing/refusals.js';
 import { Abort } from '../session/abort.js';
 import type { Reply } from '../session/contract.js';
 import type { Session } from '../session/session.js';
-import { CONFINED } from './flags.js';
+import { CONFINED, UNDIVIDED } from './flags.js';
 import type { ScriptRun } from './run.js';
 
 /** Whether it is an engine command on whole databases, such as SCAN. */
@@ -41,13 +42,18 @@ export function isNotOwned({ bytes, start, end }: Reply): boolean {
 
 /**
  * For a call whose reply `isNotOwned`. Aborts the run if the key has moved since the script was routed or checked, so that
- * it is not left half done. An undeclared key of another group is the script's own error.
+ * it is not left half done. Where keys are divided, an undeclared key of another group is the script's own error.
  */
 export function abortIfMoved(run: ScriptRun, { database }: Session, command: Command, args: readonly string[]): void {
   const slot = slotOfCall(command, args, database);
   if ((run.flags & CONFINED) !== 0) throw new Abort(`bin ${binOf(database, slot)}`);
-  if (database === run.database && run.keys.some((key) => database !== 0 || slotOfText(key) === slot))
-    throw new Abort('moved');
+  const isDeclared = database === run.database && run.keys.some((key) => database !== 0 || slotOfText(key) === slot);
+  if (isDeclared || (run.flags & UNDIVIDED) !== 0) throw new Abort('moved');
+}
+
+/** For an UNDIVIDED run's command that `coversDatabase`, which would leave out the moved keys without an error. */
+export function abortIfAnyMoved(session: Session): void {
+  for (let bin = 0; bin < BINS; bin++) if (!ownsBin(session, bin)) throw new Abort('moved');
 }
 
 /** Keeps a run to the slot of its declared keys, or else to that of its first call. */

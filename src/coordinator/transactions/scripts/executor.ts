@@ -16,7 +16,7 @@ import type { Environment } from '../../../acceptor/environment.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import { type Command, commandById } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
-import { CONFINED, EXPECTS_ALL } from '../runner/flags.js';
+import { REACH_FLAGS } from '../runner/flags.js';
 import type { ScriptResult } from '../runner/run.js';
 import type { Execution } from '../scheduler/execution.js';
 import type { Units } from '../scheduler/units.js';
@@ -142,7 +142,7 @@ export class ScriptExecutor implements ExecutorParts {
     script.thread = thread;
     // The group that runs a call may refuse it, and shows it to MONITOR.
     const conditions = { ...task.run.conditions, hasLog: false, isFull: false, writeRefusal: undefined };
-    const run = { ...task.run, flags: task.run.flags & ~(CONFINED | EXPECTS_ALL), conditions, isMonitored: false };
+    const run = { ...task.run, flags: task.run.flags & ~REACH_FLAGS, conditions, isMonitored: false };
     const answer = async (question: Question): Promise<unknown> => {
       if (question.type === 'command')
         return task.ask(commandById(question.command) as Command, question.args, question.protocol);

@@ -41,7 +41,7 @@ export function outcomeOf(reason: AbortReason): ScriptOutcome {
 }
 
 /** Whether the script must run elsewhere, or be split. Nothing else of its transaction may then run. */
-export const hasReachedTooFar = (outcome: Failure): boolean =>
+export const mustBeRerouted = (outcome: Failure): boolean =>
   outcome === BEYOND_SLOT || outcome === KEY_MOVED || outcome.text.startsWith(IN_OTHER_BIN);
 
 /** The acceptor serves nobody while it compiles, so it leaves larger sources to a script thread. */

@@ -5,14 +5,23 @@ import type { Client } from '../../../acceptor/clients/client.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { Counts } from '../../../acceptor/pubsub/registry.js';
 import { OOM } from '../../../acceptor/scheduling/gate.js';
-import { LEADERLESS_LEVEL } from '../../../config/commands/levels.js';
+import { LEADERLESS_LEVEL, WRITES_LEVEL } from '../../../config/commands/levels.js';
 import type { Command } from '../../../config/commands/table.js';
 import { evictsAnywhere } from '../../../config/index.js';
 import { NO_DATABASE } from '../../../config/options/leaderless.js';
 import { PAGE } from '../../../engine/layout/memory.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { ClusterParts } from '../../topology/parts.js';
-import { ALLOW_OOM, CONFINED, EXPECTS_ALL, NO_CLUSTER, NO_WRITES, UNDECLARED } from '../runner/flags.js';
+import {
+  ALLOW_OOM,
+  CONFINED,
+  EXPECTS_ALL,
+  NO_CLUSTER,
+  NO_WRITES,
+  REACH_FLAGS,
+  UNDECLARED,
+  UNDIVIDED,
+} from '../runner/flags.js';
 import type { Code, Conditions, ScriptResult, ScriptRun } from '../runner/run.js';
 import { type CachedScript, ScriptCache } from './cache.js';
 import { type EffectParts, EffectQueue } from './effect-queue.js';
@@ -135,7 +144,9 @@ export class Scripts {
   }
 
   #reachFlag(client: Client, { code, functionName }: Program): number {
-    const mode = this.#server.routing.crossSlot.modeOf(client);
+    const { routing, groups, gate } = this.#server;
+    if (!routing.isDivided) return groups.isPartitioned && gate.level >= WRITES_LEVEL ? UNDIVIDED : 0;
+    const mode = routing.crossSlot.modeOf(client);
     if (mode !== 'split') return mode === undefined ? 0 : EXPECTS_ALL;
     return functionName === undefined && this.keepsToDeclaredKeys(code) ? 0 : CONFINED;
   }
@@ -224,7 +235,7 @@ export function currentFunction(scripts: Scripts, name: string, flags: number): 
   return {
     code: found.code,
     functionName: found.functionName ?? name,
-    flags: found.flags | (flags & (NO_WRITES | CONFINED | EXPECTS_ALL)),
+    flags: found.flags | (flags & (NO_WRITES | REACH_FLAGS)),
   };
 }
 

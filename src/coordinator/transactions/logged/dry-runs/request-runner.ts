@@ -9,7 +9,7 @@ import type { MemoryViews } from '../../../../shards/wasm/copy.js';
 import type { ScriptHost, ScriptRun } from '../../runner/run.js';
 import type { Execution } from '../../scheduler/execution.js';
 import type { Inline } from '../../scripts/inline.js';
-import { hasReachedTooFar } from '../../scripts/limits.js';
+import { mustBeRerouted } from '../../scripts/limits.js';
 import { currentRun } from '../../scripts/scripts.js';
 import { type PartsRun, runParts, type TransactionPart, viewsOf } from '../../scripts/transaction-parts.js';
 import { Abort, type AbortReason } from '../../session/abort.js';
@@ -103,7 +103,7 @@ export class RequestRunner {
 /** A transaction runs again without its aborted script. Returns the request's outcome if it has nothing left to run. */
 function replace({ parts, isTransaction }: Runnable, { ends }: PartsRun, failure: Failure): Failure | undefined {
   const part = parts[ends.length];
-  if (!isTransaction || hasReachedTooFar(failure)) return failure;
+  if (!isTransaction || mustBeRerouted(failure)) return failure;
   if (part === undefined || !('run' in part))
     return new Failure(`EXECABORT Transaction discarded because of: ${failure.text}`);
   parts[ends.length] = failure;

@@ -19,7 +19,7 @@ import { Failure } from '../../../../rings/messages/value.js';
 import type { ScriptHost, ScriptResult } from '../../runner/run.js';
 import type { Execution } from '../../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, REVISED, type Unit } from '../../scheduler/unit.js';
-import { hasReachedTooFar } from '../../scripts/limits.js';
+import { mustBeRerouted } from '../../scripts/limits.js';
 import type { PartsRun } from '../../scripts/transaction-parts.js';
 import { Abort } from '../../session/abort.js';
 import type { Bodies } from '../bodies.js';
@@ -249,7 +249,7 @@ function isRead({ isTransaction }: Runnable, run: PartsRun | undefined): boolean
 
 /** A transaction of one script looks like a lone script, and must be refused as a whole if it is to run elsewhere. */
 function fail(proposal: Proposal, { isTransaction }: Runnable, failure: Failure): void {
-  proposal.complete([[isTransaction || hasReachedTooFar(failure) ? REFUSED : FAILED, failure.text]]);
+  proposal.complete([[isTransaction || mustBeRerouted(failure) ? REFUSED : FAILED, failure.text]]);
 }
 
 function refuse(proposal: Proposal, error: string): false {
