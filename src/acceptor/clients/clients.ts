@@ -4,6 +4,7 @@ import { debugAssert } from '../../base/assert.js';
 import type { Logger } from '../../base/logger/index.js';
 import type { ClientSocket } from '../../base/socket/client-socket.js';
 import type { LiveConfig } from '../../config/index.js';
+import type { OutputLimit } from '../../config/types/output-limits.js';
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 import type { Users } from '../acl/users.js';
 import { CLOSING, type Connection } from '../connection/connection.js';
@@ -229,9 +230,8 @@ export class Clients {
       const { connection, isGone } = client;
       if (isGone) continue;
       connection.onActive = this.#activate;
-      if (!client.isLink && this.#exceedsHardLimit(client)) this.#closeForOutputLimit(client);
-      else if (!client.isLink && this.#isOutOfTime(client, now)) this.#closeForUnreadReplies(client);
-      else if (isWorking(connection)) connection.noteActivity();
+      if (!client.isLink) this.#enforceOutputLimit(client, now);
+      if (!connection.closed && isWorking(connection)) connection.noteActivity();
       for (const { name, willEnd } of connection.closed ? [] : connection.waitReasons)
         debugAssert(willEnd(connection), `something will end a client's wait for ${name}`);
       this.#closeIfIdle(client, now);
@@ -315,22 +315,24 @@ export class Clients {
     this.close(client);
   }
 
-  #exceedsHardLimit({ connection, isListening, replyBytes }: Client): boolean {
-    const { pubsub, normal } = this.#config.current.clientOutputBufferLimit;
+  #enforceOutputLimit(client: Client, now: number): void {
+    const limit = this.#config.current.clientOutputBufferLimit[client.isListening ? 'pubsub' : 'normal'];
+    if (this.#exceedsHardLimit(client, limit)) this.#closeForOutputLimit(client);
+    else if (this.#isOutOfTime(client, limit, now)) this.#closeForUnreadReplies(client);
+  }
+
+  #exceedsHardLimit({ connection, replyBytes }: Client, { hardBytes }: OutputLimit): boolean {
     const { buffered } = connection.output;
     if (buffered > UNAUTHENTICATED_OUTPUT_MAX && !this.isAuthenticated(connection)) return true;
-    const { hardBytes } = isListening ? pubsub : normal;
     return hardBytes > 0 && buffered + connection.heldBytes + replyBytes > hardBytes;
   }
 
   /** Whether it has been above the soft limit, or has taken no reply, for too long. */
-  #isOutOfTime({ connection, isListening }: Client, now: number): boolean {
-    const { pubsub, normal } = this.#config.current.clientOutputBufferLimit;
+  #isOutOfTime({ connection }: Client, limit: OutputLimit, now: number): boolean {
     const { output } = connection;
     const { pending, buffered } = output;
     // Querying the socket is the most expensive step here, so skip it when possible.
     const taken = pending === 0 ? 0 : takenBy(connection);
-    const limit = isListening ? pubsub : normal;
     const needsTime = limit.softSeconds === 0 && this.inputLimitOf(connection) !== undefined;
     const timed = needsTime ? { ...limit, softBytes: 0, softSeconds: DEADLOCK_SECONDS } : limit;
     return exceedsOutputLimit(output, { pending, buffered, taken }, timed, now);

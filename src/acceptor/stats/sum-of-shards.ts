@@ -1,8 +1,10 @@
-/** The parts that collect statistics use this module, so an import of parts.ts would make a cycle. */
 import type { EngineExports } from '../../shards/wasm/engine.js';
 import type { ShardPort } from '../shards/shard-port.js';
 
-/** Sums an engine value over all shards. One that can reach 2^31 must be an f64: JavaScript reads a u32 as signed. */
+/**
+ * Sums an engine value over all shards. One that can reach 2^31 must be an f64, because JavaScript reads a u32 as signed.
+ * The server's type is spelled out, because an import of parts.ts would make a cycle.
+ */
 export function sumOfShards(
   { ports }: { readonly ports: readonly ShardPort[] },
   of: (exports: EngineExports) => number,

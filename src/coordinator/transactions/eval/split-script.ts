@@ -129,7 +129,9 @@ export class SplitScript {
   mayEscalate = false;
   #mayHaveWritten = false;
   #expiryWaits = 0;
-  /** By `nameOfKey`, for all calls of this attempt: the earliest time at which a key that was found can expire. */
+  /** The keys that this attempt has used, by `nameOfKey`. */
+  readonly #used = new Set<string>();
+  /** For those whose PTTL is known: the earliest time at which they can expire. */
   readonly #expiries = new Map<string, number>();
   /** Makes the reply of the last attempt, and publishes its messages. */
   #release: (() => Answer) | undefined;
@@ -145,6 +147,7 @@ export class SplitScript {
   async attempt(isNested: boolean): Promise<Answer> {
     const { executor, scripts } = this.#server;
     const [client, run] = [this.#client, this.#run];
+    this.#used.clear();
     this.#expiries.clear();
     this.#expiryWaits = 0;
     const outcome = await executor.runSplit(
@@ -170,11 +173,15 @@ export class SplitScript {
    * No lock keeps a key from expiring, and an INCR after a successful EXISTS would create it without its expiry. So when a
    * script first looks at a key that is about to expire, it waits for that, and looks again.
    */
-  async #send(command: Command, args: readonly Uint8Array[], asked: SplitCall): Promise<Received[] | Failure> {
+  async #send(
+    command: Command,
+    args: readonly Uint8Array[],
+    asked: SplitCall,
+    name: string,
+  ): Promise<Received[] | Failure> {
     const unit = this.#unit;
-    const name = nameOfKey(asked);
-    const isWatched = !unit.locks.isUnlocked && (this.#run.flags & NO_WRITES) === 0 && !this.#expiries.has(name);
-    if (isWatched) this.#expiries.set(name, Number.POSITIVE_INFINITY);
+    const isWatched = !unit.locks.isUnlocked && (this.#run.flags & NO_WRITES) === 0 && !this.#used.has(name);
+    if (isWatched) this.#used.add(name);
     if (!isWatched || !looksAtKey(command, args)) return unit.call(command, args, asked);
     const lock = lockOfKey(asked.database, args[0] as Uint8Array);
     const requests: Words[] = [
@@ -209,8 +216,9 @@ export class SplitScript {
     const isFirstWrite = !locks.hasEffects && mayWrite(command);
     if (isFirstWrite && this.mayEscalate && lateScripts.riskOf(nameOf(this.#run)) !== 'unlikely')
       locks.wanted.add(ESCALATION_LOCK);
-    const expiresAt = this.#expiries.get(nameOfKey(asked));
-    const sent = await this.#send(command, args, asked);
+    const name = nameOfKey(asked);
+    const expiresAt = this.#expiries.get(name);
+    const sent = await this.#send(command, args, asked, name);
     if (sent instanceof Failure) return sent;
     const reply = sent[0] as Received;
     const error = errorOf(reply);

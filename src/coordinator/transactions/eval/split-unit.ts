@@ -21,6 +21,7 @@ import { hasKeys } from '../../partition/routing/route-table.js';
 import { type ForwardingParts, mayWrite } from '../../partition/routing/single-forwarder.js';
 import { divide, join, splitOf } from '../../partition/routing/split.js';
 import type { ClusterParts } from '../../topology/parts.js';
+import { coversDatabase } from '../runner/reach.js';
 
 type Parts = Environment & ForwardingParts & ClusterParts;
 
@@ -51,8 +52,6 @@ const WARNINGS: Readonly<Record<Cause, readonly [why: string, action: string]>> 
   expiry: ['a key may have expired between its steps', 'set the expiry after the last write to the key'],
   'earlier release': ['a group is led by an earlier release', 'finish the upgrade'],
 };
-
-export const coversAllKeys = (command: Command): boolean => !hasKeys(command) && command.place !== 'anywhere';
 
 export class SplitUnit {
   readonly #server: Parts;
@@ -138,7 +137,7 @@ export class SplitUnit {
     // An MSET that lacks a value is refused as a whole.
     const isIncomplete = splitOf(command) !== undefined && args.length % (command.keys[0]?.step ?? 1) !== 0;
     if (lock === undefined || isIncomplete || this.locks.isUnlocked) {
-      const error = coversAllKeys(command) ? await this.locks.unlock('all keys').catch(asFailure) : undefined;
+      const error = coversDatabase(command) ? await this.locks.unlock('all keys').catch(asFailure) : undefined;
       return error ?? this.sendUnlocked([requests], dialect);
     }
     if (locks.length === 1) return this.send([{ lock, requests }], dialect, mayWrite(command));

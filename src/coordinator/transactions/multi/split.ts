@@ -36,7 +36,8 @@ import {
   prepareSplit,
   SplitScript,
 } from '../eval/split-script.js';
-import { coversAllKeys, SplitUnit } from '../eval/split-unit.js';
+import { SplitUnit } from '../eval/split-unit.js';
+import { coversDatabase } from '../runner/reach.js';
 import { nameOf } from '../scripts/needs.js';
 import { runLocal } from './local-commands.js';
 import type { TransactionParts } from './parts.js';
@@ -88,15 +89,14 @@ export class SplitTransaction<Parts extends TransactionParts> {
       const refusal = yield* checkAgain(server, client, queued);
       if (refusal !== undefined) return execAbort(refusal.text);
     }
-    // At its step, the refusal would leave the transaction half done.
-    const coversAll = this.#commands.some((queued) => !isOnAcceptor(queued) && coversAllKeys(queued.command));
-    const refusal = coversAll ? this.#unit.loseIsolation('all keys') : undefined;
+    // If isolation is required, a command on all keys is refused now, and not after earlier steps have written.
+    const coversAll = this.#commands.some(({ command }) => coversDatabase(command));
+    const refusal = coversAll || this.#isBatch ? this.#unit.loseIsolation(coversAll ? 'all keys' : 'batch') : undefined;
     if (refusal !== undefined) return refusal;
     server.routing.crossSlot.splitUnits++;
     if (!this.#isBatch) yield* settled(server.routing.runAlone(connection));
     connection.command.setDiverted(true);
     if (!this.#isBatch) return yield* this.#runLocked();
-    this.#unit.loseIsolation('batch');
     try {
       return yield* this.#attempt();
     } finally {
