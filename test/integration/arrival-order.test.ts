@@ -346,6 +346,13 @@ describe('on a single node with a log, a read that arrives during a long script'
     expect(await send(racers.client(0), READS.MULTI as Requests)).toEqual([1]);
   });
 
+  it('does not wait if it reads no key', async () => {
+    const { racers, script } = await stalled(0);
+    const replies = racers.start([[['SCRIPT', 'EXISTS', 'none']], [['FUNCTION', 'LIST']], [['FT._LIST']]]);
+    expect(await Promise.all(replies)).toEqual([[0], [], []]);
+    await script.finish();
+  });
+
   it('gets BUSY, even if its read index never comes', async () => {
     const { racers, needReadIndex } = await stalled(1000);
     needReadIndex(new Promise(() => {}));

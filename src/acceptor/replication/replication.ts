@@ -295,10 +295,15 @@ export class Replication {
     return this.#barrier(false);
   }
 
-  async #barrier(needsNewest: boolean): Promise<void> {
+  /** Like `readable`, for state that no script writes, such as functions and index definitions. */
+  definitionsReadable(): Promise<void> {
+    return this.#barrier(false, false);
+  }
+
+  async #barrier(needsNewest: boolean, readsKeys = true): Promise<void> {
     const { lane } = this;
     const { units } = this.#options;
-    const error = units.holdsReads ? await units.whenPlaced() : undefined;
+    const error = readsKeys && units.holdsReads ? await units.whenPlaced() : undefined;
     if (error !== undefined) throw new Error(error);
     if (lane.isCurrent() || (!needsNewest && lane.leased.coversAll() && lane.reads.isEmpty)) return;
     const confirmed = lane.reads.wait(needsNewest, lane.readBarrier());

@@ -9,7 +9,7 @@ export function upToDate<Parts extends ClusterParts>(handler: Handler<Parts>): H
   return (context) => {
     const log = context.isLogged ? undefined : context.server.replication();
     if (log === undefined) return handler(context);
-    return log.readable().then(
+    return log.definitionsReadable().then(
       () => handler(context),
       (error: Error) => new Failure(error.message),
     );

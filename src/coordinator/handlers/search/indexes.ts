@@ -46,7 +46,7 @@ async function currentDefinitions(context: Context): Promise<readonly Definition
   const { server } = context;
   const sources = concernsGroups(context) ? await waiting(context, decidingDefinitions(server)) : undefined;
   if (sources !== undefined) return sources.map(parseDefinition);
-  await catchUp(context);
+  await catchUp(context, false);
   return server.indexes.all.map(({ definition }) => definition);
 }
 

@@ -26,10 +26,11 @@ const REPLY_BYTES_MAX = 2 ** 30;
 const COPY_STEP = 128 * 1024;
 
 /** With a log, waits until this node has all acknowledged changes. */
-export async function catchUp(context: CommandContext<ClusterParts>): Promise<void> {
+export async function catchUp(context: CommandContext<ClusterParts>, readsKeys = true): Promise<void> {
   const log = context.server.replication();
   if (log === undefined) return;
-  const isCurrent = context.command.flags.has('write') ? log.confirmed() : log.readable();
+  const readable = (): Promise<void> => (readsKeys ? log.readable() : log.definitionsReadable());
+  const isCurrent = context.command.flags.has('write') ? log.confirmed() : readable();
   await waiting(context, isCurrent).catch((error: Error) => Promise.reject(new Failure(error.message)));
 }
 
