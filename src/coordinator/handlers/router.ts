@@ -331,7 +331,7 @@ export class CommandRouter<Parts extends RouterParts>
     return splitting().splitIfNeeded(this.#context(connection, resolved), attempt) ?? attempt();
   }
 
-  /** After any wait, the request is routed again. */
+  /** After any wait, the request is routed again. A script may have to be split by then. */
   #serveAtOwner(connection: Connection, named: Command, resolved: Resolved, reason: number): Answer | Promise<Answer> {
     const { routing, clients, gate, pause } = this.#server;
     const { command, request } = resolved;
@@ -339,7 +339,7 @@ export class CommandRouter<Parts extends RouterParts>
     if (client === undefined) return NO_REPLY;
     const refuse = (error: Failure): Failure => reject(this.#server, connection, command, error);
     const serve = () => this.#serve(connection, named, resolved, reason);
-    const again = () => this.#serveAtOwner(connection, named, resolved, reason);
+    const again = () => this.#serveInCluster(connection, named, resolved, reason);
     // The routes are old ones while the log is replayed.
     if (gate.isLoading) {
       const waited = reason === LOCAL_QUEUED ? undefined : awaitLease(this.#server, connection, command);
@@ -427,7 +427,7 @@ export class CommandRouter<Parts extends RouterParts>
 
   #follow(connection: Connection, command: Command, answer: Answer): Answer | Promise<Answer> {
     if (!(answer instanceof Displaced)) return answer;
-    return this.#serveAtOwner(connection, command, { command, request: { args: answer.args } }, LOCAL_UNROUTED);
+    return this.#serveInCluster(connection, command, { command, request: { args: answer.args } }, LOCAL_UNROUTED);
   }
 
   #measureInPlace(handler: Handler<Parts>, context: CommandContext<Parts>): Promise<Answer> {

@@ -191,6 +191,31 @@ it('lets a holder finish before its slot moves, and before the leader hands over
   expect(await pipe(owner, ...transaction(['INCR', `${KEY}:steps`], ['INCR', FAR]))).toEqual([41, 1]);
 });
 
+it("splits what has waited for a lock since before the cluster's first move", { timeout: 120_000 }, async () => {
+  const options = { ...OPTIONS, 'cluster-write-timeout': 60_000, 'cluster-tick': 500 };
+  const growing = await Groups.start(2, { options, isUnspread: true });
+  onTestFinished(() => growing.end());
+  const first = await growing.leader(0);
+  const holder = await holding(KEY, {}, first);
+  const undeclared: Word[] = ['EVAL', "redis.call('INCR', ARGV[1]) return redis.call('INCR', ARGV[2])", 0, KEY, FAR];
+  const pending = [
+    pipe(first, undeclared),
+    pipe(first, ['EVAL', "redis.call('INCR', KEYS[1]) return redis.call('INCR', KEYS[2])", 2, KEY, FAR]),
+    pipe(first, ...transaction(['INCR', KEY], ['INCR', FAR])),
+    pipe(first, ...transaction(undeclared)),
+  ];
+  await expectWaiting(holder, pending);
+  const moved = growing.move(0, 1, [1]);
+  await waitFor(async () => {
+    await holder.call('INCR', `${KEY}:steps`);
+    return (await statusOf(first)).groups.some(({ isMoving }) => isMoving);
+  });
+  unlock(holder);
+  await moved;
+  for (const reply of await Promise.all(pending)) expect(String(reply)).toMatch(/^[\d,]+$/);
+  expect(await ask(first, 'MGET', KEY, FAR)).toEqual(['4', '4']);
+});
+
 it('takes locks only from a relay, and only locks that exist', async () => {
   expect(await lock(await open(owner), [KEY])).toMatch(/^-ERR only another node/);
   const relay = await relayTo(owner);

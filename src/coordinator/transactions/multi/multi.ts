@@ -64,9 +64,7 @@ function* exec<Parts extends TransactionParts>(
   const { server, client, connection } = context;
   const { queue } = connection;
   if (queue === undefined) return new Failure('ERR EXEC without MULTI');
-  const maySplit = client.watcher === undefined && !queue.hasFailed && server.routing.crossSlot.splits(client);
-  const atomically = (): Work<Answer> => execAtomically(context, queue, handlers);
-  const answer = yield* maySplit ? splitting().execOrSplit(context, queue, handlers, atomically) : atomically();
+  const answer = yield* routeAndRun(context, queue, handlers);
   // After a transaction that was forwarded, the client may have begun the next.
   if (connection.queue === queue) discardTransaction(server, client);
   if (client.isEnding) connection.endAfterReply();
@@ -74,14 +72,30 @@ function* exec<Parts extends TransactionParts>(
   return messages.length === 0 ? answer : new Pieces(encodeAnswer(server, connection, answer).concat(messages));
 }
 
-function* execAtomically<Parts extends TransactionParts>(
+function* routeAndRun<Parts extends TransactionParts>(
+  context: CommandContext<Parts>,
+  queue: CommandQueue,
+  handlers: Handlers<Parts>,
+): Work<Answer> {
+  const { server, client } = context;
+  const isSplittable = client.watcher === undefined && !queue.hasFailed;
+  // This turns true at the cluster's first move, which may begin while the transaction waits.
+  const maySplit = (): boolean => isSplittable && server.routing.crossSlot.splits(client);
+  const answer = yield* routeAndAdmit(context, queue, maySplit);
+  if (answer !== undefined) return answer;
+  if (!maySplit()) return yield* runAdmitted(context, queue, handlers);
+  return yield* splitting().execOrSplit(context, queue, handlers, function* () {
+    const refusal = yield* routeAndAdmit(context, queue);
+    return refusal === undefined ? yield* runAdmitted(context, queue, handlers) : refusal;
+  });
+}
+
+function* runAdmitted<Parts extends TransactionParts>(
   context: CommandContext<Parts>,
   queue: CommandQueue,
   handlers: Handlers<Parts>,
 ): Work<Answer> {
   const { server } = context;
-  const refusal = yield* routeAndAdmit(context, queue);
-  if (refusal !== undefined) return refusal;
   const writes = queue.has(COMMAND_WRITE | COMMAND_UNIT);
   const transaction = new MixedTransaction(context, queue, handlers);
   const answer = yield* needsLog(server, queue) ? logMixed(transaction) : transaction.submit();
@@ -105,22 +119,24 @@ function needsLog(server: TransactionParts, queue: CommandQueue): boolean {
 
 /**
  * Like `admit`, but if another group has the keys, runs the transaction there and returns its reply. The keys may move
- * while it waits, so they are located again afterwards.
+ * while it waits, so they are located again afterwards. It returns undefined as soon as `givesUp` holds.
  */
-function* routeAndAdmit(context: Context, queue: CommandQueue): Work<Answer | undefined> {
+function* routeAndAdmit(context: Context, queue: CommandQueue, givesUp?: () => boolean): Work<Answer | undefined> {
   const { pause, routing } = context.server;
+  if (givesUp?.()) return undefined;
   // The group that has the keys knows nothing of this node's pause.
   while (pause.mode !== undefined && routing.isDivided && !queue.hasFailed && queue.has(COMMAND_WRITE | COMMAND_UNIT)) {
     if (context.client.isGone || !(yield* settled(pause.waitForEnd(context.client)))) return NO_REPLY;
     yield* settled(routing.runAlone(context.connection));
   }
-  for (let isAdmitted = false; ; ) {
+  for (let isAdmitted = false; !givesUp?.(); ) {
     const diverted = divertExec(context.server, context.client, queue);
     if (diverted === undefined && isAdmitted) return undefined;
     isAdmitted = diverted === undefined;
     const answer = yield* diverted === undefined ? admit(context, queue) : settled<Answer | undefined>(diverted);
     if (answer !== undefined) return answer;
   }
+  return undefined;
 }
 
 /** Waits until the transaction may run. Returns EXEC's reply if it may not. */
