@@ -262,6 +262,22 @@ describe.each(MODES)('with %j', (mode) => {
     }
   }
 
+  it.each([
+    ['CLIENT TRACKING ON', 'CLIENT TRACKING OFF', 'invalidate'],
+    ['CLIENT TRACKING ON', 'RESET', 'invalidate'],
+    ['SUBSCRIBE __keyspace@0__:k', 'UNSUBSCRIBE', 'message'],
+  ])("after %s, sends a write's push although %s follows it at once", async (begin, end, push) => {
+    await send(control, [['CONFIG', 'SET', 'notify-keyspace-events', 'KA']]);
+    onTestFinished(async () => void (await send(control, [['CONFIG', 'SET', 'notify-keyspace-events', '']])));
+    const socket = open();
+    for (const line of ['HELLO 3', begin, 'GET k']) await ask(socket, line);
+    let text = '';
+    socket.on('data', (bytes) => (text += bytes));
+    socket.write(`SET k v\r\n${end}\r\nECHO last\r\n`);
+    await waitFor(() => text.includes('last'));
+    expect(text).toContain(push);
+  });
+
   it('unblocks an earlier BLPOP', async () => {
     await reset();
     const [id = ''] = await race([['CLIENT', 'ID']]);

@@ -215,8 +215,13 @@ export class AcceptorRequests {
       if (this.#arePaused) this.#afterPause.push(() => !connection.closed && run());
       else run();
     };
+    // A shard's key notes follow its replies in the same delivery, and the request may change who gets their pushes.
+    const afterNotes = (): void => {
+      if (this.#dispatcher.awaited.expectsNotes) queueMicrotask(() => !connection.closed && onIdle());
+      else onIdle();
+    };
     if (connection.exchanges.length === 0) onIdle();
-    else connection.onceIdle(onIdle);
+    else connection.onceIdle(afterNotes);
   }
 
   #commandAt(frame: number): Command | undefined {
