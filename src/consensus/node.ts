@@ -342,8 +342,15 @@ export class ConsensusNode implements ThreadControl {
   }
 
   #status(): ConsensusStatus {
-    const standing = { missing: this.#missing, isRemoved: this.#duties.isRemoved };
-    const own = statusOf(settings, this.#raft.status, this.#log, this.#driver, this.#transport, standing);
+    const own = statusOf(
+      settings,
+      this.#raft.status,
+      this.#log,
+      this.#driver,
+      this.#transport,
+      this.#duties,
+      this.#missing,
+    );
     return Object.assign(own, { paxos: this.#paxos?.status, outlook: this.#duties.outlook });
   }
 

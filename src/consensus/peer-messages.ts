@@ -63,6 +63,7 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: Pe
     },
     connected: (id, isConnected) => {
       driver().parts.leaderTime.forget(id);
+      duties().unconfirmed.connected(id, isConnected);
       if (isConnected) driver().reconnected(id);
       else raft.reportUnreachable(id);
       wake();

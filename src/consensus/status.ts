@@ -1,6 +1,7 @@
 /** Builds the status report on which INFO, CLUSTER, the dashboard and the readiness check are based. */
 import type { ConsensusStatus } from '../rings/messages/consensus.js';
 import type { Driver } from './driver.js';
+import type { Duties } from './group/duties.js';
 import type { Log } from './log/log.js';
 import { electionQuorum, writeQuorum } from './raft/quorum.js';
 import type { RaftStatus } from './raft/status.js';
@@ -13,7 +14,8 @@ export function statusOf(
   log: Log,
   driver: Driver,
   transport: Transport,
-  { missing, isRemoved }: Pick<ConsensusStatus, 'missing' | 'isRemoved'>,
+  { isRemoved, unconfirmed }: Duties,
+  missing: string,
 ): ConsensusStatus {
   const { voters, learners, learnersNext, nominees = [], writeQuorum: chosen = 0 } = raft.membership;
   const { applier, health, snapshots, own, leadership, readLease } = driver.parts;
@@ -56,6 +58,7 @@ export function statusOf(
         clientAddress: transport.clientAddress(id),
         isVoter: voters.includes(id),
         isConnected: id === settings.id || transport.isConnected(id),
+        mayBeBlank: unconfirmed.has(id),
         maxLevel: id === settings.id ? settings.maxLevel : transport.maxLevelOf(id),
         matchIndex: peer?.match ?? 0,
         lagEntries: peer?.lag ?? 0,

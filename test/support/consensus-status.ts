@@ -9,6 +9,7 @@ export function statusOf(id: string, leader: string, change: Partial<ConsensusSt
       clientAddress: { host: `10.0.0.${i + 1}`, port: 6379, tlsPort: 6380, hostname: '' },
       isVoter: true,
       isConnected: true,
+      mayBeBlank: false,
       maxLevel: 2,
       matchIndex: leader === id && name !== id ? 40 - i : 0,
       lagEntries: leader === id && name !== id ? i : 0,

@@ -25,6 +25,7 @@ import { Members } from './members.js';
 import { type Known, problemWithRecovery, whatIsMissing } from './missing.js';
 import { OutlookWatch } from './outlook.js';
 import { type KnownLog, Survey } from './survey.js';
+import { UnconfirmedPeers } from './unconfirmed.js';
 import { Waits } from './waits.js';
 import { ConfiguredQuorum, problemWithQuorumLevel } from './write-quorum.js';
 
@@ -81,6 +82,7 @@ export class Duties {
   readonly #admin: AdminJobs;
   readonly #members: Members;
   readonly #survey: Survey;
+  readonly unconfirmed: UnconfirmedPeers;
   readonly #blank: Blank;
   readonly #quorum: ConfiguredQuorum;
   readonly #founding: Founding | undefined;
@@ -106,6 +108,7 @@ export class Duties {
     const nodes = fixed?.nodes;
     const survey = new Survey({ id, status, own: () => this.#own, ask, monotonic, nodes });
     this.#survey = survey;
+    this.unconfirmed = new UnconfirmedPeers(ask);
     this.#founding = fixed && new Founding({ ...fixed, id, monotonic });
     this.#admin.leastVoters = this.#founding?.leastVoters ?? 0;
     const tookOver = (): void =>
@@ -174,6 +177,7 @@ export class Duties {
       if (!this.#blank.isOn) this.outlook = this.#outlookWatch?.review();
       this.#review(now);
     }
+    this.unconfirmed.work(now);
     this.#admin.work(now);
     this.#waits.work();
     this.#calls.review(now);

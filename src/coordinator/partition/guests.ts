@@ -2,11 +2,13 @@
 
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { MissCurve } from '../../acceptor/stats/miss-curve.js';
+import type { PeerStatus } from '../../rings/messages/consensus.js';
 import type { GroupId } from './protocol/map.js';
 
 export interface GuestSummary {
   readonly group: GroupId;
   readonly role: string;
+  readonly peers: readonly PeerStatus[];
   readonly usedBytes: number;
   readonly missCurve: MissCurve;
 }

@@ -1,6 +1,7 @@
 /** How many further nodes may fail before the cluster stops serving some keys until they return. */
 import type { Environment } from '../../acceptor/environment.js';
 import { majorityOf } from '../../base/majority.js';
+import type { PeerStatus } from '../../rings/messages/consensus.js';
 import { workingVoters } from '../partition/plan/view.js';
 import type { ClusterParts } from './parts.js';
 
@@ -16,6 +17,8 @@ interface Quorum {
   readonly members: number;
   readonly working: readonly string[];
   readonly needed: number;
+  /** The members as this node sees them, if it is one. The map and the leaders' reports can be a second older. */
+  readonly peers: readonly PeerStatus[];
 }
 
 function quorumsOf({ groups, cluster: { status } }: Parts): Quorum[] {
@@ -25,14 +28,16 @@ function quorumsOf({ groups, cluster: { status } }: Parts): Quorum[] {
   const view = groups.view();
   if (view === undefined) {
     const working = peers.flatMap((peer) => (peer.isVoter && (peer.isConnected || peer.id === id) ? peer.id : []));
-    return [{ members: peers.length, working, needed: own }];
+    return [{ members: peers.length, working, needed: own, peers }];
   }
+  const guests = groups.guests.list();
   return view.groups
     .filter(({ bins }) => bins.length !== 0)
     .map(({ id: group, nodes }) => ({
       members: nodes.length,
       working: workingVoters(nodes).map(({ name }) => name),
       needed: group === groups.state?.id ? own : majorityOf(nodes.filter(({ isVoter }) => isVoter).length),
+      peers: group === groups.state?.id ? peers : (guests.find((guest) => guest.group === group)?.peers ?? []),
     }));
 }
 
@@ -61,14 +66,20 @@ export function isIndispensable(parts: Parts): boolean {
   if (keeper.toleratedFailures <= ahead.length) return true;
   // A node without a disk is no member of its groups while it is away.
   const members = Math.min(map?.replicas ?? 0, roster.size);
-  return quorumsOf(parts).some(({ working, needed }) =>
-    isLastOf({ members, working: working.filter((name) => !ahead.includes(name)), needed }, id),
+  return quorumsOf(parts).some((quorum) =>
+    isLastOf({ ...quorum, members, working: quorum.working.filter((name) => !ahead.includes(name)) }, id),
   );
 }
 
-/** Whether the group lacks a member, and would lose its quorum without this one. */
-function isLastOf({ members, working, needed }: Quorum, id: string): boolean {
-  return members >= 3 && working.length < members && working.length === needed && working.includes(id);
+/** Whether the group may lack a member, and lose its quorum without this one. Any doubt is a reason to stay. */
+function isLastOf({ members, working, needed, peers }: Quorum, id: string): boolean {
+  const confirmed = peers
+    .filter((peer) => working.includes(peer.id) && peer.isVoter && peer.isConnected && !peer.mayBeBlank)
+    .map((peer) => peer.id);
+  const hasQuorum = working.length >= needed;
+  return (
+    members >= 3 && hasQuorum && confirmed.length < members && confirmed.length <= needed && confirmed.includes(id)
+  );
 }
 
 /** Returns a check to call periodically. It is silent for a cluster that is not meant to survive a failure. */

@@ -198,6 +198,7 @@ export class Host implements Guests {
     return [...this.#guests.values()].map(({ group, server: { parts } }) => ({
       group,
       role: parts.cluster.status?.role ?? 'learner',
+      peers: parts.cluster.status?.peers ?? [],
       usedBytes: parts.counters.usedBytes,
       missCurve: parts.missCurve,
     }));

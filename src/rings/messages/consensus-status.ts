@@ -12,6 +12,8 @@ export interface PeerStatus {
   readonly clientAddress: ClientAddress;
   readonly isVoter: boolean;
   readonly isConnected: boolean;
+  /** It is connected, but has not yet confirmed that it takes part in Raft (consensus/group/unconfirmed.ts). */
+  readonly mayBeBlank: boolean;
   /** The highest feature level that it supports; undefined unless it is connected. */
   readonly maxLevel: number | undefined;
   /** Known only on the leader; 0 elsewhere. */

@@ -5,9 +5,10 @@ import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../../support/cluster/cluster.js';
+import type { Link } from '../../support/cluster/link.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { isReady } from '../../support/diskless.js';
-import { ask } from '../../support/groups.js';
+import { ask, statusOf } from '../../support/groups.js';
 import { waitFor } from '../../support/wait.js';
 import { distinctAt, fill, LONG, startCluster, type Three } from './support.js';
 
@@ -51,6 +52,32 @@ it.each([1, 3])('a second node waits for the first, and no key is lost (%i copie
   b.start();
   await stopped;
   expect([await distinctAt(a), await distinctAt(b)]).toEqual([['kept'], ['kept']]);
+});
+
+it.each([3, 'peers'] as const)('a node waits for one that is connected but has no data (%s)', LONG, async (shape) => {
+  const cluster = await startCluster(3, shape, PATIENT, true);
+  const leader = await cluster.leader();
+  const [blank, waiting] = cluster.others(leader) as Three;
+  await fill(leader, 'kept');
+  await blank.terminate();
+  // Without its link to the leader's peer port, the restarted node is not readmitted, and stays a voter.
+  const toLeader = cluster.links.filter(({ from, to }) => from === blank.id && to === leader.id).at(-1) as Link;
+  toLeader.hold();
+  const from = waiting.output.length;
+  blank.start();
+  await waitFor(() => waiting.output.includes(`connected to a node node=${blank.id}`, from));
+  await waitFor(async () => !String(await ask(waiting, 'INFO', 'raft')).includes('connected=0'));
+  if (shape !== 'peers')
+    await waitFor(
+      async () => (await statusOf(waiting)).groups[0]?.nodes.every(({ isConnected }) => isConnected) === true,
+    );
+
+  const stopped = waiting.terminate();
+  await waitFor(() => waiting.output.includes(WAITS) || !waiting.isRunning);
+  expect(waiting.output).toContain(WAITS);
+  toLeader.clear();
+  await stopped;
+  expect([await distinctAt(leader), await distinctAt(blank)]).toEqual([['kept'], ['kept']]);
 });
 
 it('of two nodes that are told together one waits, until all are told', LONG, async () => {

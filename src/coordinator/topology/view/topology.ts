@@ -119,6 +119,7 @@ function absent(id: string): PeerStatus {
     clientAddress: NOWHERE,
     isVoter: false,
     isConnected: true,
+    mayBeBlank: false,
     maxLevel: undefined,
     matchIndex: 0,
     lagEntries: 0,
