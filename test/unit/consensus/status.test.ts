@@ -11,10 +11,18 @@ it('lists a node throughout its readmission', () => {
   const membership = changeMembership({ ...NO_MEMBERS, voters: ['a', 'b', 'c'] }, changes, true);
   const empty = { applier: {}, health: {}, readLease: {}, leadership: {}, own: { pending: {} } };
   const driver = { parts: { ...empty, snapshots: { status: () => ({}) } } };
-  const parts = [{ id: 'a' }, { membership, peers: [] }, {}, driver, ALONE, ''] as unknown as Parts;
+  const parts = [
+    { id: 'a' },
+    { membership, peers: [] },
+    {},
+    driver,
+    ALONE,
+    { unconfirmed: new Set('c') },
+    '',
+  ] as unknown as Parts;
   expect(statusOf(...parts).peers).toMatchObject([
     { id: 'a', isVoter: true },
-    { id: 'b', isVoter: true },
-    { id: 'c', isVoter: false, isNominee: true },
+    { id: 'b', isVoter: true, mayBeBlank: false },
+    { id: 'c', isVoter: false, isNominee: true, mayBeBlank: true },
   ]);
 });
