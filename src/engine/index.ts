@@ -48,6 +48,7 @@ export { plainCopyBytes } from "./compression/copies";
 export { keepPlain } from "./compression/schedule";
 export { hasIdleWork, setCompressesWhileIdle } from "./compression/schedule";
 export { compressWhileIdle } from "./background";
+export { compressesToLoad } from "./snapshot/overdraft";
 export { setBehind } from "./compression/serving";
 export { compressedValues, savedBytes, savedOnlyHere } from "./compression/value";
 export { victimIdleSeconds } from "./eviction/victim-age";

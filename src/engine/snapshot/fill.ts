@@ -41,7 +41,7 @@ import { versionSize } from "../value/any-version";
 import { countLoad } from "../watch/touch";
 import { integer, ok } from "../wire/resp";
 import { addToDraft, Builder, endBuild, freeBuilder, newBuilder, PARTLY_ADDED, storeBuilt } from "./build";
-import { endOverdraft, makeLoadSpace } from "./overdraft";
+import { compressToShare, endOverdraft, makeLoadSpace } from "./overdraft";
 import { prefetchElements } from "./prefetch";
 import {
   elementAfter, elementExpiry, elementName, elementValue, hasFlag, partEnd, recordKey, recordType, recordValue,
@@ -51,7 +51,10 @@ import {
 /** Keys that the current command has replaced. */
 let replaced: u32 = 0;
 
-/** `_load records` or `_load record value`. With no records, it ends the load and discards an unfinished key. */
+/**
+ * `_load records` or `_load record value`. With no records, it ends the load and discards an unfinished key. With no
+ * records but a value, it is a step of `compressToShare`.
+ */
 export function loadCommand(): void {
   suppressNotes();
   countLoad();
@@ -60,6 +63,10 @@ export function loadCommand(): void {
   const end = records + argLength(firstArg);
   const value: usize = argc == 2 ? nextArg(firstArg) : 0;
   if (records == end) {
+    if (value != 0) {
+      integer(compressToShare() ? 1 : 0);
+      return;
+    }
     discardParts();
     endOverdraft();
   }

@@ -202,8 +202,10 @@ export class Snapshots {
     const { module, engines, databases } = this.#parts;
     const { hashKey } = engines[0] as Engine;
     const level = supportedLevel(this.#server.config.current);
-    const { internal, libraries, indexes, log } = this.#server;
-    return { module, shards: engines.length, databases, level, hashKey, internal, libraries, indexes, log };
+    const { internal, libraries, indexes, log, ports } = this.#server;
+    const shards = engines.length;
+    const compressesToLoad = () => ports.some(({ engine }) => engine.exports.compressesToLoad() !== 0);
+    return { module, shards, databases, level, hashKey, internal, libraries, indexes, log, compressesToLoad };
   }
 
   /** Path of the saved file. */

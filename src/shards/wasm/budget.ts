@@ -23,6 +23,8 @@ export interface BudgetExports {
   compressedValues(): number;
   savedBytes(): number;
   plainCopyBytes(): number;
+  /** Without ownership: see engine/snapshot/overdraft.ts. */
+  compressesToLoad(): number;
   /**
    * Without ownership: tells the shard which kinds of values not to compress, as PLAIN_... bits, or 0 for none. A leader
    * names those that a member of an earlier release cannot compress, so that it keeps no more data than fits there.

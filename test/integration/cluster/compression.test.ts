@@ -40,10 +40,10 @@ async function expectAll(client: RawClient): Promise<void> {
   expect(wrong).toEqual([]);
 }
 
-async function expectWithinLimit(client: RawClient, limit = LIMIT, peak = 1.25 * LIMIT): Promise<void> {
+async function expectWithinLimit(client: RawClient, peak = 1.25 * LIMIT): Promise<void> {
   await expectAll(client);
   expect(await info(client, 'used_memory_peak')).toBeLessThan(peak);
-  expect(await info(client, 'used_memory')).toBeLessThan(limit);
+  expect(await info(client, 'used_memory')).toBeLessThan(LIMIT);
 }
 
 it('at followers, after a fail-over, and after a replay of the log or a snapshot', async () => {
@@ -132,14 +132,37 @@ it('after a restart from a snapshot, also one that has forgotten the policy, and
   await first.server.close();
   for (const change of [{ shards: 3 }, { maxmemoryPolicy: 'noeviction' }] as const) {
     const again = await start({ ...options, ...change });
-    // Without eviction, a load may end within its overdraft: 1 MiB for each shard, and a sixteenth.
-    // With three shards that is 1.27 times the limit, and the peak includes working memory too.
-    await expectWithinLimit(again.client, 'shards' in change ? LIMIT : 1.25 * LIMIT, 1.5 * LIMIT);
+    // While it loads, each shard may overdraw by 1 MiB and a sixteenth. The peak includes working memory too.
+    await expectWithinLimit(again.client, 1.5 * LIMIT);
     await again.server.close();
   }
   const other = await start({ ...options, appendonly: true, dir: newDirectory() });
   expect(await runTool('restore', backup, other.url)).toMatch(/^0 /);
   await expectWithinLimit(other.client);
+});
+
+it.each([
+  ['two shards', ['{a}', '{d}']],
+  ['one shard of two', ['{a}', '{b}']],
+])('a load without eviction into %s ends within the limit, though plain values have taken it all', async (_, tags) => {
+  const dir = newDirectory();
+  const source = await start({ shards: 1, dir });
+  const count = Math.floor((0.9 * LIMIT) / 30_000);
+  // The databases keep the two tags apart in the file.
+  for (const [database, tag] of tags.entries()) {
+    await source.client.call('SELECT', database);
+    for (let key = 0; key < count; key++) await source.client.call('SET', `${tag}${key}`, textOf(key, 30_000));
+  }
+  await source.client.call('SAVE');
+  await source.server.close();
+  const { client } = await start({ maxmemory: LIMIT, shards: 2, dir });
+  expect(await info(client, 'used_memory')).toBeLessThan(LIMIT);
+  expect(await client.call('SET', '{a}new', textOf(0, 30_000))).toBe('OK');
+  for (const [database, tag] of tags.entries()) {
+    await client.call('SELECT', database);
+    for (let key = 0; key < count; key++)
+      expect((await client.call('GET', `${tag}${key}`)) === textOf(key, 30_000), `${tag}${key}`).toBe(true);
+  }
 });
 
 it.each([false, true])('one hash of twice the limit is loaded again (log: %s)', async (appendonly) => {

@@ -23,6 +23,7 @@ const LOAD = commandId('_load');
 const RESERVE = commandId('_reserve');
 const FLUSHALL = commandId('flushall');
 const ERROR = 0x2d;
+const NOTHING = new Uint8Array(0);
 /** Largest payload sent through a shard's ring. A larger record is sent alone, as a large request. */
 const RING_BYTES = 124 * 1024;
 
@@ -47,6 +48,8 @@ export interface LoadParts {
   /** The function libraries (transactions/functions/libraries.ts). */
   readonly libraries: { restore(source: string): Promise<string | undefined>; clear(): void };
   readonly indexes: Indexes;
+  /** Whether the load has made a shard compress values that it would otherwise leave alone. */
+  readonly compressesToLoad: () => boolean;
 }
 
 export interface LoadOptions {
@@ -197,13 +200,28 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
       reject(error);
     });
     worker.on('exit', () => reject(new Error('the loading thread has ended')));
-  }).finally(async () => {
-    signal?.removeEventListener('abort', stop);
-    await worker.terminate();
-    await Promise.all(inFlight);
-    // A `_load` without records ends the load.
-    await Promise.all(Array.from({ length: shards }, (_, shard) => internal.call(shard, LOAD, [new Uint8Array(0)])));
-  });
+  })
+    .then(async (done) => {
+      await Promise.all(inFlight);
+      if (parts.compressesToLoad())
+        await Promise.all(Array.from({ length: shards }, (_, shard) => compressToShare(internal, shard)));
+      return done;
+    })
+    .finally(async () => {
+      signal?.removeEventListener('abort', stop);
+      await worker.terminate();
+      await Promise.all(inFlight);
+      // A `_load` without records ends the load.
+      await Promise.all(Array.from({ length: shards }, (_, shard) => internal.call(shard, LOAD, [NOTHING])));
+    });
+}
+
+/** In steps, because the main thread may run the shard (engine/snapshot/overdraft.ts). */
+async function compressToShare(internal: Internal, shard: number): Promise<void> {
+  for (let hasMore = true; hasMore; ) {
+    const { payload } = await internal.call(shard, LOAD, [NOTHING, NOTHING]);
+    hasMore = Number(payload.toString('latin1', 1)) === 1;
+  }
 }
 
 function reasonOf(payload: Buffer): string {
