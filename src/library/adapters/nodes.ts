@@ -35,6 +35,8 @@ interface NodeRedisCluster {
 
 /** How long a node may take to tell the topology. */
 const ASK_MS = 1000;
+/** The same for the client itself. After a failure it asks its root nodes without a limit, and one may be silent. */
+const REDISCOVER_MS = 10_000;
 /** Counts the questions, so that each goes to another node. */
 let turn = 0;
 
@@ -85,10 +87,22 @@ async function rediscover(client: NodeRedisCluster): Promise<void> {
   if (_options === undefined || _slots === undefined) return;
   const known = [..._options.rootNodes, ...client.masters.flatMap((master) => master.client?.options ?? [])];
   const node = known[turn++ % known.length];
-  const options = { ...node, socket: { ...node?.socket, connectTimeout: ASK_MS, socketTimeout: ASK_MS } };
-  const duplicate = client.duplicate({ rootNodes: [options], minimizeConnections: true, clientSideCache: undefined });
+  const within = (ms: number): NodeOptions => ({
+    ...node,
+    socket: { ...node?.socket, connectTimeout: ms, socketTimeout: ms },
+  });
+  const rootNodes = [within(ASK_MS)];
+  const duplicate = client.duplicate({ rootNodes, minimizeConnections: true, clientSideCache: undefined });
   await duplicate.on('error', () => {}).connect();
-  const topology = topologyOf(duplicate);
-  duplicate.destroy();
-  if (topology !== topologyOf(client)) await _slots.rediscover({ options });
+  const isBetter = await hasOtherLiveMasters(duplicate, client).finally(() => duplicate.destroy());
+  if (isBetter) await _slots.rediscover({ options: within(REDISCOVER_MS) });
+}
+
+/** A node that has not yet missed its master still names it, also when the client has already left that one. */
+async function hasOtherLiveMasters(duplicate: NodeRedisCluster, client: NodeRedisCluster): Promise<boolean> {
+  if (topologyOf(duplicate) === topologyOf(client)) return false;
+  const known = nodesOf(client);
+  const added = duplicate.masters.filter(({ address }) => !known.includes(address));
+  const connected = Promise.all(added.map((master) => duplicate.nodeClient(master)));
+  return (await Promise.race([connected, idle(ASK_MS)])) !== undefined;
 }
