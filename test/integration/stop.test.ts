@@ -22,10 +22,13 @@ describe('stop', () => {
     const clients = await Promise.all(Array.from({ length: 4 }, () => servers.open(server)));
     for (const client of clients) {
       const batch = Buffer.concat(Array.from({ length: 200 }, (_, i) => request('SET', `key${i}`, VALUE)));
+      let sent = 0;
+      // Requests that arrive after the close reset the connection, which drops the replies that are still in the
+      // server's socket. So the unread ones must fit into the client's, however slow the client is.
       const go = () => {
-        while (!client.isClosed && client.socket.write(batch));
+        for (; !client.isClosed && sent < client.received + 4000; sent += 200) client.socket.write(batch);
       };
-      client.socket.on('drain', go);
+      client.socket.on('data', go);
       go();
     }
     await waitFor(() => clients.every((client) => client.received > 1000));
