@@ -20,7 +20,7 @@ import { monotonic } from '../../src/base/system/clocks.js';
 import { type ConfigOptions, configOf, LiveConfig } from '../../src/config/index.js';
 import type { Redirects } from '../../src/coordinator/topology/redirects.js';
 import { CONN_AUTHENTICATED } from '../../src/engine/layout/connection.js';
-import { OWNER_SHARD } from '../../src/engine/layout/control.js';
+import { OWNER_LONG, OWNER_SHARD } from '../../src/engine/layout/control.js';
 import { type Memories, makeMemories } from '../../src/lifecycle/memories.js';
 import { type ServerParts, wire } from '../../src/lifecycle/wiring/index.js';
 import type { ConsensusStatus } from '../../src/rings/messages/consensus.js';
@@ -182,6 +182,8 @@ export class Stack {
   stepShard(shard: number): boolean {
     const cycle = this.cycles[shard] as DutyCycle;
     const hasTransferred = this.disk?.step() === true;
+    // A real shard sleeps while a script thread has it. To report work here would use up the rounds of `settle`.
+    if (this.ports[shard]?.lock.holder() === OWNER_LONG) return hasTransferred;
     return cycle.doWork() || !cycle.rest() || hasTransferred;
   }
 
