@@ -32,6 +32,8 @@ const FORMS = {
   undeclared: (accesses) => [undeclared(accesses)],
   'partly declared': (accesses) => [undeclared(accesses, [accesses[0]?.key ?? ''])],
   nested: ([first, ...rest]) => transaction([declared(DECLARED, [first as Access]), undeclared(rest)]),
+  'script first': (accesses) =>
+    transaction([declared(DECLARED, accesses.slice(0, -1)), commandOf(accesses.at(-1) as Access)]),
   // A canary: nothing keeps these commands together.
   pipeline: (accesses) => accesses.map(commandOf),
 } satisfies Record<string, (accesses: readonly Access[]) => Word[][]>;

@@ -259,6 +259,21 @@ it('takes all locks of a transaction before a script that has used no key publis
   expect((await Promise.all(pending)).map(plain)).toEqual([[null, 1], [['message', 'news', 'done']]]);
 });
 
+it('keeps a transaction isolated while others, which wait for its locks, want all script threads', async () => {
+  const unisolated = () => infoField(far, 'cluster', 'cluster_cross_slot_unisolated');
+  const before = await unisolated();
+  const script = ['EVAL', "redis.call('INCR', KEYS[2]) return redis.call('INCR', KEYS[1])", 2, KEY, FAR];
+  const holder = await holding(KEY);
+  const writesFirst = Array.from({ length: 2 }, () => pipe(far, ...transaction(['INCR', KEY], script)));
+  await expectWaiting(holder, writesFirst);
+  const scriptFirst = Array.from({ length: 12 }, () => pipe(far, ...transaction(script, ['INCR', KEY])));
+  await expectWaiting(holder, scriptFirst);
+  unlock(holder);
+  const replies = (await Promise.all([...writesFirst, ...scriptFirst])) as [number, number][];
+  expect(replies.sort(([a], [b]) => a - b)).toEqual(replies.map((_, i) => [2 * i + 1, 2 * i + 2]));
+  expect(await unisolated()).toBe(before);
+});
+
 it("applies a user's rules to a script within a split transaction", async () => {
   await ask(far, 'ACL', 'SETUSER', 'site', 'on', 'nopass', '+@all', '-@admin', '~*:own');
   const script = (key: string) => ['EVAL', "return redis.pcall('INCR', ARGV[1])", 1, `${KEY}:own`, key];

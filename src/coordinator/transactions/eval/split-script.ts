@@ -27,6 +27,7 @@ import { ROLLED_BACK } from '../scripts/limits.js';
 import { nameOf } from '../scripts/needs.js';
 import type { ScriptParts } from '../scripts/scripts.js';
 import type { SplitCall } from '../scripts/task.js';
+import type { ScriptThread } from '../scripts/threads/thread.js';
 import { byteStrings } from './eval.js';
 import { SplitUnit } from './split-unit.js';
 
@@ -113,7 +114,7 @@ export async function runSplit(context: CommandContext<SplitParts>): Promise<Ans
   const script = new SplitScript(server, client, unit, run);
   script.mayEscalate = risk === 'unknown' || risk === 'unlikely';
   const answer = await unit.run(
-    () => script.attempt(false),
+    () => script.attempt(),
     (error) => script.failure(error),
   );
   if (risk !== 'none') (server.routing.locks as NodeLocks).lateScripts.note(nameOf(run), unit.locks);
@@ -143,8 +144,8 @@ export class SplitScript {
     this.#run = run;
   }
 
-  /** Runs the script once. Resolves to the error that has stopped it, or to OK. `isNested`: it is part of a transaction. */
-  async attempt(isNested: boolean): Promise<Answer> {
+  /** Runs the script once. Resolves to the error that has stopped it, or to OK. A transaction passes its `thread`. */
+  async attempt(thread?: ScriptThread): Promise<Answer> {
     const { executor, scripts } = this.#server;
     const [client, run] = [this.#client, this.#run];
     this.#used.clear();
@@ -152,7 +153,7 @@ export class SplitScript {
     this.#expiryWaits = 0;
     const outcome = await executor.runSplit(
       { client, run, ask: (...question) => scripts.ask(client, ...question), call: this.#call },
-      isNested,
+      thread,
     );
     if (outcome instanceof Failure) return this.failure(outcome);
     this.#release = () => new Pieces([scripts.finish(client, run, outcome)], outcome.failure !== undefined);

@@ -39,6 +39,8 @@ import {
 import { SplitUnit } from '../eval/split-unit.js';
 import { coversDatabase } from '../runner/reach.js';
 import { nameOf } from '../scripts/needs.js';
+import type { ScriptParts } from '../scripts/scripts.js';
+import type { ScriptThread } from '../scripts/threads/thread.js';
 import { runLocal } from './local-commands.js';
 import type { TransactionParts } from './parts.js';
 import { checkAgain, prepareScript, type QueuedCommand } from './queued-command.js';
@@ -61,12 +63,20 @@ function selectedBy({ command, words }: QueuedCommand, databases: number): numbe
   return isValid ? Number(words[0]) : undefined;
 }
 
+/** Whether the command runs a script that is not certain to keep to one slot. */
+function* maySplitScript(server: ScriptParts, { command, args }: QueuedCommand, database: number): Work<boolean> {
+  if (!runsScript(command)) return false;
+  return mayReach(server, command, args) || (yield* locksOfRequest(database, command, args)).size !== 1;
+}
+
 export class SplitTransaction<Parts extends TransactionParts> {
   readonly #context: CommandContext<Parts>;
   readonly #handlers: Handlers<Parts>;
   readonly #commands: readonly QueuedCommand[];
   readonly #isBatch: boolean;
   readonly #unit: SplitUnit;
+  /** Set if one of its scripts may be split. */
+  #thread: ScriptThread | undefined;
   #reply: Buffer[] = [];
   #mayHaveWritten = false;
 
@@ -108,7 +118,7 @@ export class SplitTransaction<Parts extends TransactionParts> {
     const { server, client } = this.#context;
     const locks = server.routing.locks as NodeLocks;
     const database = `${this.#dialect.database}`;
-    const watched = yield* this.#planLocks();
+    const { watched, needsThread } = yield* this.#plan();
     const run = async (): Promise<Answer> => {
       if (client.isKilled) return NO_REPLY;
       return this.#unit.run(
@@ -116,7 +126,7 @@ export class SplitTransaction<Parts extends TransactionParts> {
         (error) => this.#failure(error),
       );
     };
-    const answer = yield* settled(locks.admit(run));
+    const answer = yield* settled(needsThread ? this.#withThread(() => locks.admit(run)) : locks.admit(run));
     for (const name of watched) locks.lateScripts.note(name, this.#unit.locks);
     if (answer instanceof Failure && `${this.#dialect.database}` !== database) {
       // The client cannot tell which of its SELECTs have run.
@@ -126,11 +136,26 @@ export class SplitTransaction<Parts extends TransactionParts> {
     return answer;
   }
 
-  /** Tells the unit which locks to take first. Returns the names of the scripts that may need others. */
-  *#planLocks(): Work<Set<string>> {
+  /**
+   * The thread comes before the first lock. A holder that waited for one would lose its isolation as if it computed, and
+   * the transactions on the threads may be waiting for its locks.
+   */
+  async #withThread(run: () => Promise<Answer>): Promise<Answer> {
+    const { nestedThreads } = this.#context.server.executor;
+    this.#thread = await nestedThreads.reserve();
+    try {
+      return await run();
+    } finally {
+      nestedThreads.release(this.#thread);
+    }
+  }
+
+  /** Tells the unit which locks to take first. `watched` are the names of the scripts that may need others. */
+  *#plan(): Work<{ watched: Set<string>; needsThread: boolean }> {
     const { server, client, connection } = this.#context;
     const { wanted } = this.#unit.locks;
     const watched = new Set<string>();
+    let needsThread = false;
     let database = server.acceptor.records.database(connection);
     for (const queued of this.#commands) {
       const { command, args } = queued;
@@ -140,10 +165,11 @@ export class SplitTransaction<Parts extends TransactionParts> {
         if (risk !== 'none') watched.add(nameOf(run));
         if (risk === 'known' || risk === 'unknown') wanted.add(ESCALATION_LOCK);
       } else if (hasKeys(command)) for (const lock of yield* locksOfRequest(database, command, args)) wanted.add(lock);
+      needsThread ||= yield* maySplitScript(server, queued, database);
       database = selectedBy(queued, server.config.current.databases) ?? database;
       yield;
     }
-    return watched;
+    return { watched, needsThread };
   }
 
   *#attempt(): Work<Answer> {
@@ -234,7 +260,7 @@ export class SplitTransaction<Parts extends TransactionParts> {
     const run = await prepareSplit(server, client, queued);
     if (run instanceof Failure) return [wrapUnlessInterrupted(run)];
     const script = new SplitScript(server, client, unit, run);
-    const outcome = await script.attempt(true);
+    const outcome = await script.attempt(this.#thread);
     if (outcome === START_OVER) return START_OVER;
     // Its messages are published now, so the transaction can no longer start over, and needs all its locks first.
     const locked = unit.locks.hasEffects ? undefined : await unit.send([], dialect, true);

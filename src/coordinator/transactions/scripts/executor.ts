@@ -30,6 +30,7 @@ import type { ScriptOutcome, ScriptRequest, ScriptTask, SplitTask } from './task
 import { ThreadedRun } from './threaded-run.js';
 import type { Question, ThreadDryRun, ThreadSetup } from './threads/messages.js';
 import { ThreadPool } from './threads/pool.js';
+import type { ScriptThread } from './threads/thread.js';
 import type { UpcomingKeys } from './upcoming-keys.js';
 
 export type BurstOutcome = Pick<ScriptBurst, 'answered' | 'ms' | 'hasAborted'>;
@@ -45,8 +46,8 @@ export class ScriptExecutor implements ExecutorParts {
   readonly threads: ThreadPool;
   /** Split scripts mostly wait for other nodes, and must not keep the others from their threads. */
   readonly #splitThreads: ThreadPool;
-  /** For the scripts of split transactions. Those have locks, for which the scripts on the other threads may be waiting. */
-  readonly #nestedThreads: ThreadPool;
+  /** Reserved by split transactions. One that has given up its locks may wait for a script on `#splitThreads`. */
+  readonly nestedThreads: ThreadPool;
   readonly long: LongScripts;
   readonly needs = new Needs();
   /** Undefined until `load` has resolved. */
@@ -65,7 +66,7 @@ export class ScriptExecutor implements ExecutorParts {
     }));
     const withoutShards = (): ThreadSetup => ({ module, acceptor: acceptor.engine.memory, memories: [] });
     this.#splitThreads = new ThreadPool(SPLIT_THREADS, server.log, withoutShards);
-    this.#nestedThreads = new ThreadPool(SPLIT_THREADS, server.log, withoutShards);
+    this.nestedThreads = new ThreadPool(SPLIT_THREADS, server.log, withoutShards);
   }
 
   /** Loads Lua. An embedded server does so only for its first script. */
@@ -79,7 +80,7 @@ export class ScriptExecutor implements ExecutorParts {
     await this.long.close();
     this.threads.retire();
     this.#splitThreads.retire();
-    this.#nestedThreads.retire();
+    this.nestedThreads.retire();
   }
 
   /** Runs a script as a unit of its own. `request.done` is called once, perhaps before this returns. */
@@ -132,12 +133,13 @@ export class ScriptExecutor implements ExecutorParts {
     }
   }
 
-  /** After a Failure, the calls so far are not rolled back, whatever it says. */
-  async runSplit(task: SplitTask, isNested: boolean): Promise<ScriptResult | Failure> {
+  /**
+   * `reserved` is the thread of the script's transaction. After a Failure, the calls so far are not rolled back, whatever
+   * it says.
+   */
+  async runSplit(task: SplitTask, reserved: ScriptThread | undefined): Promise<ScriptResult | Failure> {
     const { config, log } = this.server;
-    const pool = isNested ? this.#nestedThreads : this.#splitThreads;
-    let thread = pool.takeIdle();
-    for (; thread === undefined; thread = pool.takeIdle()) await pool.whenIdle();
+    const thread = reserved === undefined || reserved.state === 'ended' ? await this.#splitThreads.reserve() : reserved;
     const script = this.long.begin(task);
     script.thread = thread;
     // The group that runs a call may refuse it, and shows it to MONITOR.
@@ -159,6 +161,7 @@ export class ScriptExecutor implements ExecutorParts {
       return THREAD_DIED;
     } finally {
       this.long.end(script);
+      if (thread !== reserved) this.#splitThreads.release(thread);
     }
   }
 

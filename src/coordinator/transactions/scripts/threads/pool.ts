@@ -16,6 +16,8 @@ export class ThreadPool {
   runs = 0;
   /** Each with the timer that ends it. */
   readonly #idle = new Map<ScriptThread, NodeJS.Timeout | undefined>();
+  /** These stay with their user between two jobs. */
+  readonly #reserved = new Set<ScriptThread>();
   readonly #waiting: (() => void)[] = [];
   /** The last thread died before it was ready. */
   #hasFailed = false;
@@ -52,6 +54,19 @@ export class ThreadPool {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
+  /** Waits for a thread, and keeps it for any number of jobs until `release`. */
+  async reserve(): Promise<ScriptThread> {
+    let thread = this.takeIdle();
+    for (; thread === undefined; thread = this.takeIdle()) await this.whenIdle();
+    this.#reserved.add(thread);
+    return thread;
+  }
+
+  release(thread: ScriptThread): void {
+    this.#reserved.delete(thread);
+    if (thread.state === 'ready') this.#review(thread);
+  }
+
   /** Ends each thread as soon as it is idle: at shutdown, or because a shard has a new memory. */
   retire(): void {
     for (const thread of this.all) thread.isRetired = true;
@@ -67,6 +82,7 @@ export class ThreadPool {
   readonly #review = (thread: ScriptThread): void => {
     const hasEnded = thread.state === 'ended';
     this.#hasFailed = hasEnded && (this.#hasFailed || thread === this.#starting);
+    if (!hasEnded && this.#reserved.has(thread)) return;
     if (thread === this.#starting) this.#starting = undefined;
     this.#leaveIdle(thread);
     if (hasEnded) this.all.delete(thread);

@@ -41,7 +41,7 @@ function scriptOf(ttlMs: number, strictError?: Failure) {
   );
   const run = (...steps: typeof state.steps) => {
     state.steps = steps;
-    return script.attempt(false);
+    return script.attempt();
   };
   const pass = (ms: number) => () => (state.now += ms);
   return { state, locks, lateScripts, script, run, pass };
