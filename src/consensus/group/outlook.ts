@@ -52,10 +52,14 @@ export class OutlookWatch {
     const { id, raft, survey, nodes, tookOver } = this.#parts;
     if (survey.leaderlessMs < SURVEYED_MS || survey.leader !== '') return 'open';
     const { membership } = raft.status;
+    const hasAllWrites = isInEveryQuorum(id, membership) && !raft.lacksLostEntries;
     // Among more than two fixed nodes, a sole voter could serve beside a majority that has begun anew.
-    const mayGoAlone = (nodes?.length ?? 0) <= 2 && isInEveryQuorum(id, membership) && raft.mayLead;
+    const mayGoAlone = (nodes?.length ?? 0) <= 2 && hasAllWrites && raft.mayLead;
     if (unelectable(membership, (voter) => survey.logOf(voter)?.isBlank !== true) !== undefined) {
-      if (!mayGoAlone || !raft.takeOver()) return 'lost';
+      if (!mayGoAlone) return 'lost';
+      // A peer that still has the log could take over too, now or later, and would serve old values.
+      if (nodes?.some((node) => node !== id && !survey.hasRestarted(node)) === true) return 'waiting';
+      if (!raft.takeOver()) return 'lost';
       tookOver();
       return 'open';
     }
@@ -65,7 +69,7 @@ export class OutlookWatch {
   }
 }
 
-/** If so, the node has every committed entry, and its membership is the latest. */
+/** If so, the node has acknowledged every committed entry. */
 function isInEveryQuorum(id: NodeId, { voters, outgoing }: Membership): boolean {
   const isNeeded = (nodes: readonly NodeId[]): boolean => nodes.includes(id) && nodes.length <= 2;
   return isNeeded(voters) && (outgoing.length === 0 || isNeeded(outgoing));

@@ -53,6 +53,8 @@ export class Survey {
   readonly #answers = new Map<NodeId, Answer>();
   /** Nodes seen with an empty log at any time since this node started. */
   readonly #wereEmpty = new Set<NodeId>();
+  /** When the last question was sent that a node has answered as a blank incarnation without an invitation. */
+  readonly #foundRestartedAt = new Map<NodeId, number>();
   #askAt = 0;
   #leaderlessSince: number | undefined;
 
@@ -73,7 +75,12 @@ export class Survey {
     this.#askAt = now + ASK_MS;
     const question = { what: 'log', ...own() };
     for (const to of nodes ?? votersOf(status().membership)) {
-      if (to !== id) ask(to, question, now + FRESH_MS, (answer) => this.#note(to, answer));
+      if (to === id) continue;
+      ask(to, question, now + FRESH_MS, (answer) => {
+        this.#note(to, answer);
+        const isUninvited = answer?.incarnation !== question.invitation?.founders[to];
+        if (typeof answer?.incarnation === 'string' && isUninvited) this.#foundRestartedAt.set(to, now);
+      });
     }
   }
 
@@ -125,6 +132,15 @@ export class Survey {
   /** Returns undefined without a recent answer. */
   logOf(node: NodeId): KnownLog | undefined {
     return this.#fresh.find(([id]) => id === node)?.[1];
+  }
+
+  /**
+   * Whether a fixed peer is certain to have been blank since this node last knew a leader, and unable to enter the log by
+   * itself. `logOf` is no proof: a report may have been on its way for long, and an invited node is about to enter.
+   */
+  hasRestarted(node: NodeId): boolean {
+    const askedAt = this.#foundRestartedAt.get(node);
+    return askedAt !== undefined && this.#leaderlessSince !== undefined && askedAt >= this.#leaderlessSince;
   }
 
   wasEmpty(node: NodeId): boolean {

@@ -22,7 +22,7 @@ import { checkOptions, type RaftOptions } from './options.js';
 import { propose } from './propose.js';
 import { readIndex } from './read.js';
 import type { ReadLease } from './read-leases.js';
-import { positionAsVote } from './readmission.js';
+import { lacksLostEntries, positionAsVote } from './readmission.js';
 import type { Ready, StorageAnswer } from './ready.js';
 import { adopt, noteOwnMatch } from './replicate.js';
 import { becomeFollower } from './role.js';
@@ -220,6 +220,11 @@ export class RaftNode {
 
   get mayLead(): boolean {
     return this.#core.mayLead;
+  }
+
+  /** This node has been readmitted, and its log and membership may still be those of long ago (readmission.ts). */
+  get lacksLostEntries(): boolean {
+    return lacksLostEntries(this.#core);
   }
 
   /**

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { SEED, sized } from '../../support/seed.js';
-import { DISKLESS_CANARIES, DisklessFailure, playDiskless } from './play.js';
+import { DISKLESS_CANARIES, DisklessFailure, playDiskless, playPair } from './play.js';
 
 const RUNS = sized(90);
 /** More than any canary needs. */
@@ -17,6 +17,14 @@ it(`serves no old value, and heals, in ${RUNS} runs`, { timeout: TIMEOUT_MS }, a
   expect(sum.restarts).toBeGreaterThan(3 * RUNS);
   expect(sum.steps).toBeGreaterThan(RUNS);
   expect(sum.forgotten).toBeGreaterThan(RUNS);
+});
+
+it.each([
+  ['a late report that the other is blank', [69, 178, 256]],
+  ['an invited node that has yet to enter', [408]],
+  ['a log that it has yet to regain', [8, 1199, 1656]],
+])('lets neither of two nodes take over with %s', async (_, seeds) => {
+  for (const seed of seeds) await expect(playPair(seed), `seed ${seed}`).resolves.toBeUndefined();
 });
 
 it.each([6, 7])('is deterministic for seed %i', async (seed) => {

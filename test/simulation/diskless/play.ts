@@ -86,6 +86,13 @@ export const DISKLESS_CANARIES: Readonly<Record<string, Canary>> = {
 
 export class DisklessFailure extends Error {}
 
+/** Only two nodes let one of them take over, and few seeds of `playDiskless` have two. */
+export async function playPair(seed: number): Promise<void> {
+  const world = new World(seed, undefined, [2]);
+  const agreed = new Map<string, string>();
+  await world.play((name) => new PeerProcess(world, name, agreed));
+}
+
 export async function playDiskless(seed: number, canary?: string): Promise<World['counts']> {
   const { shape = seed % 2 === 0 ? 'peers' : 'roster', inject } = DISKLESS_CANARIES[canary ?? ''] ?? {};
   const world = new World(seed, canary, [2, 3, 3, 3, 4, 5, 5]);
