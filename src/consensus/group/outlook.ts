@@ -6,6 +6,7 @@ import { majorityOf } from '../../base/majority.js';
 import type { Outlook } from '../../rings/messages/consensus.js';
 import { PATIENCE_MS } from '../../rings/messages/trouble.js';
 import type { Membership, NodeId } from '../raft/entry.js';
+import { votersOf } from '../raft/membership.js';
 import type { RaftNode } from '../raft/node.js';
 import { unelectable } from '../raft/quorum.js';
 import type { Survey } from './survey.js';
@@ -57,8 +58,8 @@ export class OutlookWatch {
     const mayGoAlone = (nodes?.length ?? 0) <= 2 && hasAllWrites && raft.mayLead;
     if (unelectable(membership, (voter) => survey.logOf(voter)?.isBlank !== true) !== undefined) {
       if (!mayGoAlone) return 'lost';
-      // A peer that still has the log could take over too, now or later, and would serve old values.
-      if (nodes?.some((node) => node !== id && !survey.hasRestarted(node)) === true) return 'waiting';
+      // A voter that still has the log could take over too, now or later, and would serve old values.
+      if (votersOf(membership).some((voter) => voter !== id && !survey.hasRestarted(voter))) return 'waiting';
       if (!raft.takeOver()) return 'lost';
       tookOver();
       return 'open';

@@ -53,7 +53,7 @@ export class Survey {
   readonly #answers = new Map<NodeId, Answer>();
   /** Nodes seen with an empty log at any time since this node started. */
   readonly #wereEmpty = new Set<NodeId>();
-  /** When the last question was sent that a node has answered as a blank incarnation without an invitation. */
+  /** For each node that has answered as blank and uninvited: when it was asked. It was blank at some time after that. */
   readonly #foundRestartedAt = new Map<NodeId, number>();
   #askAt = 0;
   #leaderlessSince: number | undefined;
@@ -78,8 +78,9 @@ export class Survey {
       if (to === id) continue;
       ask(to, question, now + FRESH_MS, (answer) => {
         this.#note(to, answer);
-        const isUninvited = answer?.incarnation !== question.invitation?.founders[to];
-        if (typeof answer?.incarnation === 'string' && isUninvited) this.#foundRestartedAt.set(to, now);
+        const invited = question.invitation?.founders[to];
+        const isInvited = invited !== undefined && invited === answer?.incarnation;
+        if (answer?.isBlank === true && !isInvited) this.#foundRestartedAt.set(to, now);
       });
     }
   }
@@ -135,8 +136,8 @@ export class Survey {
   }
 
   /**
-   * Whether a fixed peer is certain to have been blank since this node last knew a leader, and unable to enter the log by
-   * itself. `logOf` is no proof: a report may have been on its way for long, and an invited node is about to enter.
+   * Whether a node is certain to have been blank since this one last knew a leader, and unable to enter the log by itself.
+   * `logOf` is no proof: a report may be late or about the node's guest, and an invited node is about to enter.
    */
   hasRestarted(node: NodeId): boolean {
     const askedAt = this.#foundRestartedAt.get(node);

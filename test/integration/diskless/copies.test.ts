@@ -113,6 +113,18 @@ describe.each(['peers', 3] as const)('shape %s', (shape) => {
   );
 });
 
+describe.runIf(IS_THOROUGH).each(['peers', 2] as const)('two copies, shape %s', (shape) => {
+  it('keeps all keys when each node is killed in turn', LONG, async () => {
+    const cluster = await startCluster(2, shape);
+    for (const node of cluster.nodes) {
+      await fill(node, node.id);
+      await node.kill();
+      await (await cluster.heal()).settle();
+      expect(await distinctAt(node)).toEqual([node.id]);
+    }
+  });
+});
+
 it('keeps the first log of a node that has waited long for the others', LONG, async () => {
   const cluster = await makeCluster(3, 'peers');
   const [a, b] = cluster.nodes as Three;
