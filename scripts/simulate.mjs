@@ -7,7 +7,7 @@
  *   npm run simulate -- --groups [--seconds 60] [--seed N] [--runs N] [--canary NAME]
  *   npm run simulate -- --locks [--seconds 60] [--seed N] [--runs N] [--canary NAME]
  *   npm run simulate -- --scripts [--seconds 60] [--seed N] [--runs N] [--canary NAME]
- *   npm run simulate -- --diskless [--seconds 60] [--seed N] [--runs N] [--canary NAME]
+ *   npm run simulate -- --diskless [--seconds 60] [--seed N] [--runs N] [--voters N] [--canary NAME]
  *   npm run simulate -- --tangle [--seconds 60] [--seed N] [--runs N]
  */
 import { parseArgs } from 'node:util';
@@ -121,7 +121,7 @@ if (values.tangle) {
       `${total.reservations} reservations for followers, ${total.restarts} restarts: every property held`,
   );
 } else if (values.diskless) {
-  const total = await playAll((seed) => playDiskless(seed, canary));
+  const total = await playAll((seed) => playDiskless(seed, canary, voters.voters));
   console.log(
     `${total.runs} runs from seed ${first} on: ${total.hits} hits, ${total.restarts} restarts, ` +
       `${total.forgotten} times that a node gave up its data: no value was old, and every cluster healed`,

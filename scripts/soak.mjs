@@ -50,6 +50,7 @@ const JOBS = {
   'simulated-scripts': counting('simulate -- --seconds 30 --scripts'),
   'simulated-paxos': counting('simulate -- --seconds 15 --paxos'),
   'simulated-diskless': counting('simulate -- --seconds 30 --diskless'),
+  'simulated-diskless-pair': counting('simulate -- --seconds 10 --diskless --voters 2'),
   'simulated-groups': counting('simulate -- --seconds 10 --groups'),
 };
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { SEED, sized } from '../../support/seed.js';
-import { DISKLESS_CANARIES, DisklessFailure, playDiskless, playPair } from './play.js';
+import { DISKLESS_CANARIES, DisklessFailure, playDiskless } from './play.js';
 
 const RUNS = sized(90);
 /** More than any canary needs. */
@@ -24,7 +24,7 @@ it.each([
   ['an invited node that has yet to enter', [408]],
   ['a log that it has yet to regain', [8, 1199, 1656]],
 ])('lets neither of two nodes take over with %s', async (_, seeds) => {
-  for (const seed of seeds) await expect(playPair(seed), `seed ${seed}`).resolves.toBeUndefined();
+  for (const seed of seeds) expect((await playDiskless(seed, undefined, 2)).hits).toBeGreaterThan(0);
 });
 
 it.each([6, 7])('is deterministic for seed %i', async (seed) => {

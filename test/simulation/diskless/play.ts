@@ -86,16 +86,11 @@ export const DISKLESS_CANARIES: Readonly<Record<string, Canary>> = {
 
 export class DisklessFailure extends Error {}
 
-/** Only two nodes let one of them take over, and few seeds of `playDiskless` have two. */
-export async function playPair(seed: number): Promise<void> {
-  const world = new World(seed, undefined, [2]);
-  const agreed = new Map<string, string>();
-  await world.play((name) => new PeerProcess(world, name, agreed));
-}
-
-export async function playDiskless(seed: number, canary?: string): Promise<World['counts']> {
-  const { shape = seed % 2 === 0 ? 'peers' : 'roster', inject } = DISKLESS_CANARIES[canary ?? ''] ?? {};
-  const world = new World(seed, canary, [2, 3, 3, 3, 4, 5, 5]);
+/** `voters` asks for that many fixed peers. Only one of two may take over, and few seeds have two. */
+export async function playDiskless(seed: number, canary?: string, voters?: number): Promise<World['counts']> {
+  const hasPeers = voters !== undefined || seed % 2 === 0;
+  const { shape = hasPeers ? 'peers' : 'roster', inject } = DISKLESS_CANARIES[canary ?? ''] ?? {};
+  const world = new World(seed, canary, voters === undefined ? [2, 3, 3, 3, 4, 5, 5] : [voters]);
   const agreed = new Map<string, string>();
   const operator = new Operator(world);
   const heal = inject?.();
@@ -109,7 +104,8 @@ export async function playDiskless(seed: number, canary?: string): Promise<World
     );
     return world.counts;
   } catch (error) {
-    const replay = `npm run simulate -- --diskless --seed ${seed} --runs 1${canary ? ` --canary ${canary}` : ''}`;
+    const flags = `${canary ? ` --canary ${canary}` : ''}${voters ? ` --voters ${voters}` : ''}`;
+    const replay = `npm run simulate -- --diskless --seed ${seed} --runs 1${flags}`;
     throw new DisklessFailure(`seed ${seed}, at ${world.timeline.now} ms: ${(error as Error).message}\n${replay}`, {
       cause: error,
     });

@@ -83,7 +83,7 @@ export class World {
   constructor(seed: number, canary: string | undefined, sizes: readonly number[]) {
     this.random = new Random(seed);
     this.canary = canary;
-    this.names = [...'abcdefg'.slice(0, this.random.pick(sizes))];
+    this.names = [...'abcdefghi'.slice(0, this.random.pick(sizes))];
   }
 
   /** Delivers to the process that has the name then, or calls `refused`. */

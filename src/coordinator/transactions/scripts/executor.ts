@@ -46,7 +46,10 @@ export class ScriptExecutor implements ExecutorParts {
   readonly threads: ThreadPool;
   /** Split scripts mostly wait for other nodes, and must not keep the others from their threads. */
   readonly #splitThreads: ThreadPool;
-  /** Reserved by split transactions. One that has given up its locks may wait for a script on `#splitThreads`. */
+  /**
+   * For the scripts inside split transactions, which each reserve a thread. A transaction without locks sends its script
+   * to `#splitThreads` and waits for it, so a shared pool could deadlock.
+   */
   readonly nestedThreads: ThreadPool;
   readonly long: LongScripts;
   readonly needs = new Needs();
