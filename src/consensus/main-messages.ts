@@ -99,6 +99,10 @@ export class MainMessages {
         // A round sends the lease's release now, because a stop may arrive before the next one.
         driver.work();
         break;
+      case 'give-up':
+        router.giveUp(() => post({ type: 'admin-result', number: message.number }));
+        thread.drainProposals();
+        break;
       case 'halt':
         driver.halt();
         break;

@@ -55,6 +55,8 @@ export class Proposals {
   commitHere: ((data: Uint8Array) => boolean) | undefined;
   /** Sends the transactions and scripts that have been collected, which no later entry may overtake. */
   flushUnits: (() => void) | undefined;
+  /** Set once the node gives its log up. It then gets each entry, in place of the consensus thread. */
+  refuse: ((data: Uint8Array) => void) | undefined;
 
   /** `post` sends a message to the consensus thread, outside the ring. */
   constructor(lane: LaneMemory, post: (message: ToConsensus) => void, stringMax: () => number) {
@@ -88,8 +90,8 @@ export class Proposals {
    */
   writeEntry(bound: number, holdsReads: boolean, write: (writer: EntryWriter) => void): void {
     this.flushUnits?.();
-    const room =
-      this.#backlog.length !== 0 || bound > IN_RING_MAX ? -1 : this.#ring.claim(recordSize(PROPOSAL_HEADER + bound));
+    const mayUseRing = this.#backlog.length === 0 && bound <= IN_RING_MAX && this.refuse === undefined;
+    const room = mayUseRing ? this.#ring.claim(recordSize(PROPOSAL_HEADER + bound)) : -1;
     if (room < 0) {
       const own = new Uint8Array(bound);
       const writer = new EntryWriter(own);
@@ -117,6 +119,11 @@ export class Proposals {
 
   /** Like `sendEntry`, for `flushUnits`. */
   sendUnits(data: Uint8Array): void {
+    if (this.refuse !== undefined) {
+      // Its requests can be failed only after the turn that proposes them.
+      setImmediate(this.refuse, data);
+      return;
+    }
     this.lastUnnoted = ++this.count;
     const number = this.count >>> 0;
     if (data.byteLength <= COPIED_MAX) {

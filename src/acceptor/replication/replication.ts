@@ -35,6 +35,7 @@ import type { Connection } from '../connection/connection.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { Cut } from '../persistence.js';
 import type { PubSubParts } from '../pubsub/parts.js';
+import { LOADING } from '../scheduling/gate.js';
 import type { LimitParts } from '../shards/database-limits.js';
 import type { StatsParts } from '../stats/parts.js';
 import { Availability, type AvailabilityParts } from './availability.js';
@@ -50,6 +51,14 @@ import { Broadcast } from './peers/broadcast.js';
 import { answerCensus } from './peers/census.js';
 import { PeerQuestions } from './peers/peer-questions.js';
 import { noteRefused } from './refused-requests.js';
+
+const GIVEN_UP = 'CLUSTERDOWN this node has given up its log: the write was not done';
+/** The result of every request to a consensus thread that has ended. */
+const ENDED: AdminOutcome & Pick<WaitResult, 'replicas' | 'isLocal'> = {
+  error: "ERR this node's log has been closed",
+  replicas: 0,
+  isLocal: false,
+};
 
 type Parts = AvailabilityParts & RequestParts & LimitParts & PubSubParts & StatsParts;
 
@@ -100,6 +109,7 @@ export class Replication {
   readonly #options: ReplicationOptions;
   readonly #results = new Map<number, (result: unknown) => void>();
   #nextNumber = 1;
+  #hasEnded = false;
   /** The consensus thread's latest status report. */
   status: ConsensusStatus | undefined;
   /** 40 hexadecimal digits; '' before it is known. */
@@ -107,6 +117,7 @@ export class Replication {
   /** All entries that were committed at startup have been applied. */
   isRecovered = false;
   isHalted = false;
+  hasGivenUp = false;
   onLockPermit: ((news: PermitNews['news']) => void) | undefined;
   #onRecovered: (() => void)[] = [];
   #onHeld: () => void = () => {};
@@ -240,7 +251,37 @@ export class Replication {
     this.lane.reads.close(TOO_SMALL);
   }
 
-  /** Whether nothing waits for the log and the shards have applied all of it. */
+  /**
+   * Refuses all further writes, and sets `hasGivenUp` when the earlier ones are applied or refused. Only the consensus
+   * thread can time those out, so it must not stop before.
+   */
+  giveUp(): void {
+    const { proposals } = this.lane;
+    if (proposals.refuse !== undefined) return;
+    proposals.refuse = (data) => this.take({ type: 'refused', data, error: GIVEN_UP });
+    void this.#awaitProposals();
+  }
+
+  /** Each answer covers what was in the ring, so a backlog takes several requests. */
+  async #awaitProposals(): Promise<void> {
+    const { proposals } = this.lane;
+    while (!this.hasGivenUp && !this.#hasEnded) {
+      proposals.publish();
+      const isLast = !proposals.hasBacklog;
+      await this.#ask((number) => ({ type: 'give-up', number }));
+      this.hasGivenUp = isLast;
+    }
+  }
+
+  /** Call when the consensus thread has ended. Answers the requests that wait for it, and all later ones. */
+  end(): void {
+    this.#hasEnded = true;
+    this.availability.stop();
+    this.lane.reads.close(LOADING);
+    for (const number of this.#results.keys()) this.#answer(number, ENDED);
+  }
+
+  /** Whether the shards have applied the whole log, and no read, script or eviction waits for it. Writes may. */
   get isQuiet(): boolean {
     const { lane, evictor } = this;
     if (!this.#options.units.isIdle || !this.admission.isIdle) return false;
@@ -353,6 +394,7 @@ export class Replication {
   }
 
   #ask<T>(request: (number: number) => ToConsensus): Promise<T> {
+    if (this.#hasEnded) return Promise.resolve(ENDED as T);
     const number = this.#nextNumber++;
     return new Promise((resolve) => {
       this.#results.set(number, resolve as (result: unknown) => void);

@@ -176,6 +176,15 @@ export class OwnWrites {
     });
   }
 
+  /** Whether the clients of all pending proposals have been sent their errors. */
+  get isAnswered(): boolean {
+    let isAwaited = this.#refusals.length !== 0;
+    this.pending.eachBefore(Number.POSITIVE_INFINITY, ({ isWithdrawn }) => {
+      isAwaited ||= !isWithdrawn;
+    });
+    return !isAwaited;
+  }
+
   /** A loaded snapshot covers this node's entries up to sequence `done`, so their replies are lost. */
   restored(done: number): void {
     const { pending } = this;

@@ -19,7 +19,7 @@ import { LockPermit } from './lock-permit.js';
 import { LongRuns } from './long-runs.js';
 import { Sequencer } from './sequencer.js';
 
-/** The write timeout on a removed node, which receives no more entries and only has to apply the committed ones. */
+/** The write timeout on a node that is removed or gives its log up. It only has to apply the committed entries. */
 const REMOVED_MS = 500;
 
 export interface RouterParts extends LogParts {
@@ -41,6 +41,8 @@ export class ProposalRouter {
   readonly lockPermit: LockPermit;
   /** The number of the acceptor's last proposal. */
   #lastProposal = 0;
+  #isGivenUp = false;
+  #onAnswered: (() => void) | undefined;
 
   constructor(settings: DriverSettings, parts: RouterParts) {
     const { id, tickMs } = settings;
@@ -73,9 +75,9 @@ export class ProposalRouter {
     });
   }
 
-  /** Whether to drain the proposal ring. A node that is down drains it in order to refuse the proposals. */
+  /** Whether to drain the proposal ring. A node that is down or gives up drains it in order to refuse the proposals. */
   get wantsProposals(): boolean {
-    return this.#parts.own.pending.bytes < this.#settings.maxPendingBytes || this.#isDown;
+    return this.#parts.own.pending.bytes < this.#settings.maxPendingBytes || this.#isDown || this.#isGivenUp;
   }
 
   /** None of this node's proposals is pending, and no log reservation is open or requested. */
@@ -124,6 +126,10 @@ export class ProposalRouter {
     const mayPass = raft.leader !== '' && (this.#settings.isAlone || this.deposal.mayPass(raft, now));
     const leader = isRecovered() && mayPass && raft.leader === leadership.leader ? raft.leader : '';
     own.sendRefusals();
+    if (this.#onAnswered !== undefined && own.isAnswered) {
+      this.#onAnswered();
+      this.#onAnswered = undefined;
+    }
     this.dryRuns.reservations.review(now);
     // A dry run's entry goes first, because it is valid only directly after its base.
     this.dryRuns.own.pass(now, leader);
@@ -157,7 +163,14 @@ export class ProposalRouter {
   expire(now: number): void {
     const { health, isRemoved } = this.#parts;
     const timeoutMs = health.isCutOff && this.#isDown ? 0 : this.#settings.writeTimeoutMs;
-    this.#expireBefore(now - (isRemoved() ? Math.min(REMOVED_MS, timeoutMs) : timeoutMs), () => this.#whyNotPassed());
+    const isLeaving = isRemoved() || this.#isGivenUp;
+    this.#expireBefore(now - (isLeaving ? Math.min(REMOVED_MS, timeoutMs) : timeoutMs), () => this.#whyNotPassed());
+  }
+
+  /** Shortens the write timeout. Calls `answered` in a later round, when no client waits for a proposal any more. */
+  giveUp(answered: () => void): void {
+    this.#isGivenUp = true;
+    this.#onAnswered = answered;
   }
 
   /** Takes the acceptor's response to this node's loss of the leadership (deposal.ts). */

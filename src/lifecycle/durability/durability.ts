@@ -12,7 +12,6 @@ import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
 import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import { Replication } from '../../acceptor/replication/replication.js';
-import { LOADING } from '../../acceptor/scheduling/gate.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { LimitParts } from '../../acceptor/shards/database-limits.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
@@ -260,7 +259,7 @@ export class Durability {
     ];
   }
 
-  /** Whether nothing is waiting for the log. */
+  /** Whether nothing but writes is waiting for the log. */
   get isQuiet(): boolean {
     return this.#logSnapshots.isIdle && this.replication.isQuiet;
   }
@@ -336,8 +335,7 @@ export class Durability {
   /** Syncs and closes the log. `keepsServing`: the server continues without it. */
   async stop(keepsServing = false): Promise<void> {
     await this.#consensus.stop(keepsServing);
-    this.replication.availability.stop();
-    this.replication.lane.reads.close(LOADING);
+    this.replication.end();
   }
 
   /** The connected voter with the longest log, if this node is the leader. */

@@ -58,13 +58,18 @@ export class LogSwitch implements LogControl {
   /** Frees the keys of a node that has left its group, and so serves none of them. */
   dropData(): Promise<void> {
     this.#durability?.endSnapshots();
-    return this.#enqueue(() => this.#free(() => this.#options.snapshots.empty()));
+    return this.#enqueue(async () => {
+      // A write that is applied later would be answered from empty shards.
+      await this.#giveUp();
+      await this.#free(() => this.#options.snapshots.empty());
+    });
   }
 
   /** Ends the log of such a node, and forgets all that came from it. The server is then loading, until `open`. */
   discard(): Promise<void> {
     return this.#enqueue(async () => {
       const durability = this.#durability as Durability;
+      await this.#giveUp();
       await this.#until(() => durability.isQuiet);
       await this.#free(() => durability.forget());
       await durability.stop();
@@ -74,6 +79,13 @@ export class LogSwitch implements LogControl {
       durability.detach();
       this.#durability = undefined;
     });
+  }
+
+  /** A shutdown ends this wait, because the consensus thread may have failed. */
+  async #giveUp(): Promise<void> {
+    const replication = this.#durability?.replication;
+    replication?.giveUp();
+    await this.#until(() => replication === undefined || (replication.hasGivenUp && replication.lane.catchUp()));
   }
 
   /** The next log has another hash key, by which keys that are still being freed would not be found. */

@@ -183,6 +183,12 @@ interface Leaving {
   readonly type: 'leaving';
 }
 
+/** The node is about to drop its log. An `admin-result` follows once all its proposals have been applied or refused. */
+interface GiveUpRequest {
+  readonly type: 'give-up';
+  readonly number: number;
+}
+
 interface StopRequest {
   readonly type: 'stop';
   /** The server keeps running without the log. */
@@ -231,4 +237,5 @@ export type ToConsensus =
   | RegisterRequests
   | RegistersAllowed
   | Leaving
+  | GiveUpRequest
   | StopRequest;
