@@ -8,7 +8,7 @@ export const ANNOUNCE = {
   'cluster-announce-ip': effective(text(/^[\x21-\x7e]{0,255}$/, 'an address without blanks', '<address>'), {
     default: '',
     defaultText: 'its address in peers',
-    summary: 'address advertised to clients, if it differs from the one that peers use',
+    summary: 'address advertised to clients; with join, the peer port listens on it if it is local',
     live: true,
   }),
   'cluster-announce-port': effective(integer(0, 65535), {
