@@ -1,7 +1,8 @@
 /**
  * Torture for `cluster-storage memory`. Any nodes may fail, and no client may see an old value. After a round that has
  * troubled only one node, nothing may be lost either, unless keys have one copy. The cluster must always heal by itself,
- * and then be balanced and have a node to spare. Its memory is full, of keys that may be evicted.
+ * and then be balanced, have a node to spare and have answered every request.
+ * Its memory is full, of keys that may be evicted.
  */
 import { readdirSync } from 'node:fs';
 import { ClusterNode } from '../support/cluster/node.js';
@@ -68,6 +69,14 @@ export interface DisklessResult {
   snapshots: number;
 }
 
+/** What the clients of a round share. */
+interface Running {
+  isOn: boolean;
+  readonly errors: Set<string>;
+  /** Requests that had no reply in time. Their connections stay open, after `received` earlier replies. */
+  readonly overdue: { readonly what: string; readonly client: RawClient; readonly received: number }[];
+}
+
 export async function tortureWithoutDisks(options: TortureOptions, shape: Shape): Promise<DisklessResult> {
   const { seed, nodes, say } = options;
   const total = { rounds: 0, faults: 0, hits: 0, operations: 0, kept: 0, forgotten: 0, snapshots: 0 };
@@ -122,7 +131,7 @@ async function playRound(
   await fillUp(cluster, shape);
   const mark = String(total.rounds).padEnd(WITNESS_BYTES, '.');
   await eachWitness(cluster, (client, key) => client.call('SET', key, mark).then((reply) => reply === 'OK'));
-  const running = { isOn: true, errors: new Set<string>() };
+  const running: Running = { isOn: true, errors: new Set(), overdue: [] };
   const work = Array.from({ length: clients }, (_, i) =>
     runClient(cluster, new Random(random.word()), `${total.rounds}.${i}`, history, running),
   );
@@ -158,6 +167,9 @@ async function playRound(
     const odd = [...running.errors].filter((error) => error.startsWith('-ERR'));
     if (faults === 0 && odd.length !== 0) throw new Error(`clients have got ${odd.join(', ')}`);
     if (mustKeep && lost !== 0) throw new Error(`${lost} keys are lost`);
+    running.isOn = false;
+    await Promise.all(work);
+    await awaitOverdue(running);
     total.kept += Number(mustKeep);
     return `${done.join(', ')}: ${lost} of ${WITNESSES} keys forgotten`;
   } catch (error) {
@@ -165,7 +177,15 @@ async function playRound(
   } finally {
     running.isOn = false;
     await Promise.all(work);
+    for (const { client } of running.overdue) client.close();
   }
+}
+
+async function awaitOverdue({ overdue }: Running): Promise<void> {
+  const hanging = () => overdue.filter(({ client, received }) => !client.isClosed && client.received === received);
+  await waitFor(() => hanging().length === 0).catch(() => {
+    throw new Error(`requests hang: ${hanging().map(({ what }) => what)}`);
+  });
 }
 
 async function fillUp(cluster: Diskless, shape: Shape): Promise<void> {
@@ -205,7 +225,7 @@ async function runClient(
   random: Random,
   name: string,
   history: CacheOperation[],
-  running: { isOn: boolean; errors: Set<string> },
+  running: Running,
 ): Promise<void> {
   const node = cluster.nodes[Number(name.split('.')[1]) % cluster.nodes.length] as ClusterNode;
   let client: RawClient | undefined;
@@ -235,7 +255,8 @@ async function runClient(
         });
       await sleep(random.below(10));
     } catch {
-      client?.close();
+      if (client !== undefined)
+        running.overdue.push({ what: `${kind} ${key} at ${node.id}`, client, received: client.received });
       client = undefined;
       await sleep(50);
     }
