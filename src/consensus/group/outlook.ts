@@ -59,7 +59,8 @@ export class OutlookWatch {
     if (unelectable(membership, (voter) => survey.logOf(voter)?.isBlank !== true) !== undefined) {
       if (!mayGoAlone) return 'lost';
       // A voter that still has the log could take over too, now or later, and would serve old values.
-      if (votersOf(membership).some((voter) => voter !== id && !survey.hasRestarted(voter))) return 'waiting';
+      if (votersOf(membership).some((voter) => voter !== id && !survey.hasRestarted(voter)))
+        return nodes === undefined ? 'alone' : 'waiting';
       if (!raft.takeOver()) return 'lost';
       tookOver();
       return 'open';

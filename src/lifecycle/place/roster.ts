@@ -126,16 +126,20 @@ export class RosterService {
     const logs: GroupId[] = [];
     const leads: GroupId[] = [];
     const awaited: string[] = [];
+    let copies: GroupId[] | undefined = [];
     for (const server of [this.#server, ...this.#options.guests()]) {
       if (server.groups.standing.incarnation !== incarnation) continue;
       const held = server.groups.standing.holdings();
       logs.push(...held.logs);
       leads.push(...held.leads);
       awaited.push(...held.awaited);
+      if (held.copies === undefined) copies = undefined;
+      else copies?.push(...held.copies);
     }
     return {
       logs,
       leads,
+      copies,
       awaited,
       home: groups.standing.incarnation === incarnation ? (groups.state?.id ?? '') : '',
       isDrained: groups.membership.isDrained,

@@ -77,7 +77,7 @@ export interface QuorumStatus {
  * - blank: this node has no log of it.
  * - open: the group has a leader, or can elect one.
  * - waiting: it can't, unless silent nodes return.
- * - alone: like waiting, but this node has every acknowledged write.
+ * - alone: like waiting, but this node has every acknowledged write, so a roster may let it go on.
  * - lost: it never will.
  */
 export type Outlook = 'blank' | 'open' | 'waiting' | 'alone' | 'lost';

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
-import { infoField } from '../../support/diskless.js';
+import { Diskless, infoField } from '../../support/diskless.js';
 import { ask } from '../../support/groups.js';
 import { plain, RawClient } from '../../support/raw-client.js';
 import { IS_THOROUGH } from '../../support/seed.js';
@@ -123,6 +123,35 @@ describe.runIf(IS_THOROUGH).each(['peers', 2] as const)('two copies, shape %s', 
       expect(await distinctAt(node)).toEqual([node.id]);
     }
   });
+});
+
+it.runIf(IS_THOROUGH)('keeps two copies when a node returns at once at another address', LONG, async () => {
+  const cluster = await Diskless.make(3, 2, {}, false, 1);
+  onTestFinished(() => cluster.end());
+  await (await cluster.heal()).settle();
+  const [a, b] = cluster.nodes as Three;
+  await fill(a, 'old');
+  // The new node is ready to take the name as soon as the old one is expelled.
+  await cluster.grow(b);
+  await waitFor(() => cluster.nodes[3].output.includes('another node has this name'), LONG.timeout);
+  await b.kill();
+  cluster.nodes.splice(1, 1);
+  await cluster.setLists();
+  await (await cluster.heal()).settle();
+  for (const node of cluster.nodes) expect(await distinctAt(node)).toEqual(['old']);
+});
+
+it.runIf(IS_THOROUGH)('gives up a group of two whose nodes reach each other only as clients', LONG, async () => {
+  const cluster = await startCluster(3, 2, {}, true);
+  const [a] = cluster.nodes as Three;
+  await fill(a, 'old');
+  // Each pair's link to the client port comes first.
+  const peerPorts = cluster.links.filter((_, i) => i % 2 === 1);
+  for (const link of peerPorts) link.hold();
+  await waitFor(() => a.output.includes('keys are forgotten'), LONG.timeout);
+  await cluster.heal();
+  await fill(a, 'new');
+  for (const node of cluster.nodes) expect(await distinctAt(node)).toEqual(['new']);
 });
 
 it('keeps the first log of a node that has waited long for the others', LONG, async () => {

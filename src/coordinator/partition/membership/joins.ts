@@ -8,6 +8,7 @@ import { isDiskless } from '../../../config/index.js';
 import { hostPortText } from '../../../rings/messages/client-address.js';
 import type { AdminAction, ConsensusStatus } from '../../../rings/messages/consensus.js';
 import { REPLICAS_MAX } from '../../../rings/messages/peer-address.js';
+import { GOSSIP_MS } from '../../../rings/messages/trouble.js';
 import { dial, isRefusal } from '../links/dial.js';
 import { groupToJoin } from '../plan/seats.js';
 import { mayAbandon } from '../plan/steps.js';
@@ -118,7 +119,7 @@ export class Admission {
     const { peerAddress, isConnected } = group.nodes.find((node) => node.name === name) as GroupView['nodes'][number];
     const hasMoved = peerAddress !== request.peerAddress;
     if (hasMoved && isConnected)
-      return this.#isAnswering(group) ? taken(name, peerAddress) : wait(`node ${name} was just at ${peerAddress}`);
+      return this.#isNameInUse(group) ? taken(name, peerAddress) : wait(`node ${name} was just at ${peerAddress}`);
     if (!group.nodes.some((node) => node.isVoter && node.name !== name)) return this.#lost(name, view, group);
     if (!hasMoved) return this.#seatIn(group.id);
     const referral = this.#referral(group);
@@ -127,9 +128,14 @@ export class Admission {
     return this.#admit(request, hasData(group));
   }
 
-  /** Whether the group's leader answers now. Its last report may be some seconds older than its death. */
-  #isAnswering({ id }: GroupView): boolean {
-    return this.#own.gossip.heardOf(id).error === '';
+  /**
+   * Whether a node that its group reports as connected still runs. The leader's last report may be some seconds older than
+   * its death. Without disks, a node asks only when the roster has no other with its name.
+   */
+  #isNameInUse({ id }: GroupView): boolean {
+    const { config, elapsed } = this.#parts;
+    const { error, at } = this.#own.gossip.heardOf(id);
+    return !isDiskless(config.current) && error === '' && elapsed() - at < GOSSIP_MS;
   }
 
   /** The group's only voter has lost its log, so the group can decide nothing more. */

@@ -230,17 +230,25 @@ export class Keeper {
     });
   }
 
+  /** Whether a member has no log of the group. Its last report may be old, so it is asked again. */
+  async lacksCopy({ id, address }: Member, group: GroupId): Promise<boolean> {
+    const lacks = (report: Report | undefined): boolean =>
+      report?.self.id === id && report.copies?.includes(group) === false;
+    return this.contacts.reports.some(lacks) && lacks(await this.#call(address));
+  }
+
   #report(): Report & { readonly listed: number } {
     const { incarnation } = this;
     const { id, roster, isIdle } = incarnation;
     const { name, address, options, replicas } = this.#ports.describe();
-    const { logs, leads, awaited, home, isDrained } = this.#ports.holdings(incarnation);
+    const { logs, leads, copies, awaited, home, isDrained } = this.#ports.holdings(incarnation);
     const { cluster = '', number = 0 } = roster ?? {};
     this.#hasHadGroup ||= home !== '';
     this.#isDrained ||= isDrained;
     return {
       logs,
       leads,
+      copies,
       awaited,
       home,
       isDrained,

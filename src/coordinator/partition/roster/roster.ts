@@ -37,6 +37,8 @@ export interface Holdings {
   /** The groups whose logs it has and expects to go on, and those of them that it leads. */
   readonly logs: readonly GroupId[];
   readonly leads: readonly GroupId[];
+  /** All groups whose logs it has. Undefined if it cannot tell at the moment, and from earlier releases. */
+  readonly copies?: readonly GroupId[] | undefined;
   /** The group in which it is a resident, or ''. */
   readonly home: GroupId;
   /** The names of the silent nodes without which a group could go on, once they are expelled. */
@@ -129,6 +131,7 @@ const isMessage = shape({
   ...{ roster: optional(isRoster), isIdle: isFlag, isFounding: isFlag, silent: listOf(isText) },
   ...{ logs: listOf(isGroupId), leads: listOf(isGroupId), home: isText, awaited: listOf(isText), isDrained: isFlag },
   ...{
+    copies: optional(listOf(isGroupId)),
     listed: optional(isCount),
     wantsToStop: optional(isFlag),
     isStopping: optional(isFlag),

@@ -83,16 +83,18 @@ export class Standing {
   }
 
   /** Call in every round of the roster: it also times how long the group has waited. */
-  holdings(): Pick<Holdings, 'logs' | 'leads' | 'awaited'> {
+  holdings(): Pick<Holdings, 'logs' | 'leads' | 'copies' | 'awaited'> {
     const { state, map, leads } = this.#own;
     const outlook = this.#parts.replication()?.status?.outlook ?? 'blank';
-    const isWaiting = outlook === 'waiting' && this.incarnation?.hasLease === true;
+    const isWaiting = (outlook === 'waiting' || outlook === 'alone') && this.incarnation?.hasLease === true;
     this.#waitingSince = isWaiting ? (this.#waitingSince ?? monotonic()) : undefined;
     const isHopeless =
       outlook === 'lost' || monotonic() - (this.#waitingSince ?? Infinity) > this.#own.links.times.patienceMs;
+    // A server has no state while it loads a snapshot.
+    const copies = outlook === 'blank' ? [] : state && [state.id];
     if (state === undefined || outlook === 'blank' || isHopeless || findGroup(map as ClusterMap, state.id)?.isRetired)
-      return { logs: [], leads: [], awaited: [] };
-    return { logs: [state.id], leads: leads ? [state.id] : [], awaited: this.#awaited };
+      return { logs: [], leads: [], copies, awaited: [] };
+    return { logs: [state.id], leads: leads ? [state.id] : [], copies, awaited: this.#awaited };
   }
 
   /** The other voter of two, while it is silent. */
@@ -111,7 +113,7 @@ export class Standing {
     const gone = this.#awaited;
     if (leads && roster.heir === state.id && unsettledGroups(roster, map as ClusterMap).length !== 0)
       this.#run(this.#inherit(roster));
-    else if (gone.length !== 0 && !roster.members.some(({ name }) => gone.includes(name))) this.#run(this.#goOn(gone));
+    else if (gone.length !== 0) this.#run(this.#goOn(gone, roster, state.id));
   }
 
   #run(task: Promise<void>): void {
@@ -145,8 +147,17 @@ export class Standing {
     this.#parts.log.notice('this group has taken over the bins of lost groups, without their keys', { bins });
   }
 
-  async #goOn(gone: readonly string[]): Promise<void> {
-    const outcome = await this.#parts.replication()?.administer({ action: 'recover', gone });
+  /**
+   * Takes over if the other voter has been expelled. A member with its name may be a new incarnation at another address,
+   * which Raft does not reach. That one lacks the log, and cannot get it while the group has no leader.
+   */
+  async #goOn(gone: readonly string[], { members }: Roster, group: GroupId): Promise<void> {
+    const replication = this.#parts.replication();
+    const term = replication?.status?.term;
+    for (const member of members)
+      if (gone.includes(member.name) && !(await this.keeper?.lacksCopy(member, group))) return;
+    if (replication?.status?.term !== term) return;
+    const outcome = await replication?.administer({ action: 'recover', gone });
     if (outcome?.error !== undefined) throw new Error(outcome.error);
     this.#parts.log.notice('the other voter was expelled: this node goes on with its data', { node: gone.join(' ') });
   }

@@ -35,7 +35,7 @@ it.each([
   const { node, survey, live } = start();
   live(3000);
   hear(survey);
-  expect([live(200), node.takeOvers]).toEqual(['waiting', 0]);
+  expect([live(200), node.takeOvers]).toEqual(['alone', 0]);
 });
 
 it('does not take over on an answer from before its last leader', () => {
@@ -44,11 +44,11 @@ it('does not take over on an answer from before its last leader', () => {
   live(2400);
   node.answers.b = undefined;
   live(10, 'a');
-  expect([live(2600), node.takeOvers]).toEqual(['waiting', 0]);
+  expect([live(2600), node.takeOvers]).toEqual(['alone', 0]);
 });
 
 it('does not take over while an outgoing voter has the log', () => {
   const { node, live } = start(['a', 'c']);
   node.answers = { b: BLANK, c: FULL };
-  expect([live(3000), node.takeOvers]).toEqual(['waiting', 0]);
+  expect([live(3000), node.takeOvers]).toEqual(['alone', 0]);
 });
