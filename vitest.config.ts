@@ -37,6 +37,8 @@ const WITH_PEERS = { ...PROCESSES, globalSetup: [...PROCESSES.globalSetup, 'test
 const MUCH_GARBAGE = ['test/unit/cli/load/engine/*.test.ts', 'test/simulation/**/*.test.ts'];
 /** These redirect the connections of their process for good, so no other file may run in it afterwards. */
 const REDIRECTING = ['test/integration/embed/faults.test.ts'];
+/** Split units give up their locks by the clock, and take turns in many round trips. Busy neighbours would starve them. */
+const CONTENDED = ['test/fuzz/split/isolation.test.ts', 'test/integration/groups/isolation.test.ts'];
 const allIn = (folders: string) => `test/${folders}/**/*.test.ts`;
 
 /** Each stage begins when the one before it has ended, and its last files leave workers idle: so there are few stages. */
@@ -57,13 +59,16 @@ const STAGES = [
       ...WITH_PEERS,
       name: 'servers',
       include: [allIn('{integration,ecosystem,browser,fuzz/restarts,fuzz/modes,fuzz/redis,fuzz/search,fuzz/split}')],
-      exclude: [...QUICK_SERVERS, ...REDIRECTING],
+      exclude: [...QUICK_SERVERS, ...REDIRECTING, ...CONTENDED],
     },
     { ...PROCESSES, name: 'redirecting', include: REDIRECTING, isolate: true },
     { ...PROCESSES, name: 'bench', include: [allIn('bench')] },
   ],
-  // One at a time: these start several clusters at once, some on fixed ports.
-  [{ ...PROCESSES, name: 'released', include: [allIn('released')], maxWorkers: 1 }],
+  [
+    // One at a time: these start several clusters at once, some on fixed ports.
+    { ...PROCESSES, name: 'released', include: [allIn('released')], maxWorkers: 1 },
+    { ...PROCESSES, name: 'contended', include: CONTENDED, maxWorkers: 1 },
+  ],
 ];
 
 /** In a fresh clone vitest knows no durations, and sorts by size. A long file that began last would end alone. */
