@@ -135,6 +135,10 @@ async function playRound(
   const work = Array.from({ length: clients }, (_, i) =>
     runClient(cluster, new Random(random.word()), `${total.rounds}.${i}`, history, running),
   );
+  const stopClients = (): Promise<unknown> => {
+    running.isOn = false;
+    return Promise.all(work);
+  };
   const done: string[] = [];
   try {
     if (step !== undefined) {
@@ -167,16 +171,14 @@ async function playRound(
     const odd = [...running.errors].filter((error) => error.startsWith('-ERR'));
     if (faults === 0 && odd.length !== 0) throw new Error(`clients have got ${odd.join(', ')}`);
     if (mustKeep && lost !== 0) throw new Error(`${lost} keys are lost`);
-    running.isOn = false;
-    await Promise.all(work);
+    await stopClients();
     await awaitOverdue(running);
     total.kept += Number(mustKeep);
     return `${done.join(', ')}: ${lost} of ${WITNESSES} keys forgotten`;
   } catch (error) {
     throw new Error(`${done.join(', ')}: ${(error as Error).message}`);
   } finally {
-    running.isOn = false;
-    await Promise.all(work);
+    await stopClients();
     for (const { client } of running.overdue) client.close();
   }
 }

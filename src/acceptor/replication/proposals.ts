@@ -55,7 +55,7 @@ export class Proposals {
   commitHere: ((data: Uint8Array) => boolean) | undefined;
   /** Sends the transactions and scripts that have been collected, which no later entry may overtake. */
   flushUnits: (() => void) | undefined;
-  /** Set once the node gives its log up. It then gets each entry, in place of the consensus thread. */
+  /** Set once the node gives its log up. New entries then go to this function, and not to the consensus thread. */
   refuse: ((data: Uint8Array) => void) | undefined;
 
   /** `post` sends a message to the consensus thread, outside the ring. */

@@ -281,7 +281,7 @@ export class Replication {
     for (const number of this.#results.keys()) this.#answer(number, ENDED);
   }
 
-  /** Whether the shards have applied the whole log, and no read, script or eviction waits for it. Writes may. */
+  /** Whether the shards have applied the whole log, and no read, script or eviction waits. Pending writes do not count. */
   get isQuiet(): boolean {
     const { lane, evictor } = this;
     if (!this.#options.units.isIdle || !this.admission.isIdle) return false;

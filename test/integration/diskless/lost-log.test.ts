@@ -1,10 +1,10 @@
 /** A node that gives its log up first answers every request that waits for it. */
 import { expect, it, onTestFinished } from 'vitest';
-import { IS_THOROUGH } from '../../support/seed.js';
+import { ifThorough } from '../../support/seed.js';
 import { waitFor } from '../../support/wait.js';
 import { LONG, runAll, startCluster, type Three } from './support.js';
 
-const SHAPES = IS_THOROUGH ? (['peers', 3] as const) : (['peers'] as const);
+const SHAPES = ['peers' as const, ...ifThorough(3 as const)];
 const WRITES = [
   ['SET', 'key', 'old'],
   ['SET', 'large', 'v'.repeat(3_000_000)],

@@ -86,7 +86,7 @@ export const DISKLESS_CANARIES: Readonly<Record<string, Canary>> = {
 
 export class DisklessFailure extends Error {}
 
-/** `voters` asks for that many fixed peers. Only one of two may take over, and few seeds have two. */
+/** `voters` forces that many fixed peers. Takeovers happen only in groups of two, which few seeds draw. */
 export async function playDiskless(seed: number, canary?: string, voters?: number): Promise<World['counts']> {
   const hasPeers = voters !== undefined || seed % 2 === 0;
   const { shape = hasPeers ? 'peers' : 'roster', inject } = DISKLESS_CANARIES[canary ?? ''] ?? {};

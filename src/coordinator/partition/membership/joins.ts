@@ -118,8 +118,11 @@ export class Admission {
     const { name } = request;
     const { peerAddress, isConnected } = group.nodes.find((node) => node.name === name) as GroupView['nodes'][number];
     const hasMoved = peerAddress !== request.peerAddress;
-    if (hasMoved && isConnected)
-      return this.#isNameInUse(group) ? taken(name, peerAddress) : wait(`node ${name} was just at ${peerAddress}`);
+    if (hasMoved && isConnected) {
+      // Without disks, a node asks only when the roster has no other with its name.
+      const isTaken = !isDiskless(this.#parts.config.current) && this.#isAnswering(group);
+      return isTaken ? taken(name, peerAddress) : wait(`node ${name} was just at ${peerAddress}`);
+    }
     if (!group.nodes.some((node) => node.isVoter && node.name !== name)) return this.#lost(name, view, group);
     if (!hasMoved) return this.#seatIn(group.id);
     const referral = this.#referral(group);
@@ -128,14 +131,10 @@ export class Admission {
     return this.#admit(request, hasData(group));
   }
 
-  /**
-   * Whether a node that its group reports as connected still runs. The leader's last report may be some seconds older than
-   * its death. Without disks, a node asks only when the roster has no other with its name.
-   */
-  #isNameInUse({ id }: GroupView): boolean {
-    const { config, elapsed } = this.#parts;
+  /** Whether the group's leader answers now. Its last report may be some seconds older than its death. */
+  #isAnswering({ id }: GroupView): boolean {
     const { error, at } = this.#own.gossip.heardOf(id);
-    return !isDiskless(config.current) && error === '' && elapsed() - at < GOSSIP_MS;
+    return error === '' && this.#parts.elapsed() - at < GOSSIP_MS;
   }
 
   /** The group's only voter has lost its log, so the group can decide nothing more. */
