@@ -79,7 +79,7 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-const REPORTERS = ['default', './scripts/ci/cpu-reporter.mjs'];
+const REPORTERS = ['default', './scripts/ci/failure-reporter.mjs', './scripts/ci/cpu-reporter.mjs'];
 
 export default defineConfig({
   test: {

@@ -44,7 +44,7 @@ const JOBS = {
     torture(`--diskless ${['', '--replicas 1', '--replicas 2', '--replicas 3 --nodes 5'][seed % 4]}`)(seed),
   'disk-cache': (seed) => torture(`--disk-cache --nodes ${seed % 4 < 2 ? 1 : 3}`)(seed),
   'single-node': torture('--nodes 1'),
-  'seeded-tests': (seed) => `test -- --shard=${partOf(seed, 3)} ${seededTests().join(' ')}`,
+  'seeded-tests': (seed) => `test -- --shard=${partOf(seed, 8)} ${seededTests().join(' ')}`,
   fuzzers: counting('fuzz -- --seconds 60'),
   'simulated-raft': counting('simulate -- --seconds 15 --engine'),
   'simulated-scripts': counting('simulate -- --seconds 30 --scripts'),
