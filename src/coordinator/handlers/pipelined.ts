@@ -18,7 +18,7 @@ import { LOCAL_COMMAND, LOCAL_SPREAD, LOCAL_UNROUTED } from '../../engine/layout
 import { TAG_BYTES_MAX } from '../../engine/layout/tags.js';
 import { isInvalidation } from '../partition/routing/route-table.js';
 import { awaitsForwarded } from '../partition/routing/send-window.js';
-import { mayOverlapPlain, staysHere } from '../transactions/multi/divert.js';
+import { mayOverlapOwn, mayOverlapPlain, staysHere } from '../transactions/multi/divert.js';
 import type { TransactionParts } from '../transactions/multi/parts.js';
 
 export const isPublish = ({ name }: Command): boolean => name === 'publish' || name === 'spublish';
@@ -40,6 +40,9 @@ function mayRenewTag({ forwarded: { tags } }: Connection, command: Command, requ
 const mayForward = ({ routing }: TransactionParts, connection: Connection): boolean =>
   connection.hops === 0 && routing.singles.relays.mayOwn(connection);
 
+const mayForwardExec = (server: TransactionParts, client: Client): boolean =>
+  mayForward(server, client.connection) && mayOverlapOwn(server, client);
+
 /** The request's reason must be LOCAL_COMMAND, LOCAL_SPREAD or LOCAL_UNROUTED. */
 export function isOrderedByLog(server: TransactionParts, connection: Connection, request: AcceptorRequest): boolean {
   const client = ordinaryClient(server, connection);
@@ -59,7 +62,7 @@ export function isOrderedByLog(server: TransactionParts, connection: Connection,
 function isOrderedExec(server: TransactionParts, client: Client): boolean {
   const { queue } = client.connection;
   if (queue?.has(COMMAND_WRITE | COMMAND_UNIT) !== true) return false;
-  return staysHere(server, client, queue) || (client.watcher === undefined && mayForward(server, client.connection));
+  return staysHere(server, client, queue) || (client.watcher === undefined && mayForwardExec(server, client));
 }
 
 function isOrderedCommand(
@@ -87,6 +90,6 @@ export function overlapsForwarded(server: TransactionParts, connection: Connecti
   if (connection.isMemcached) return reason === LOCAL_UNROUTED && command.name.endsWith('|store');
   if (runsScript(command)) return mayForward(server, connection);
   if (command.name === 'exec')
-    return client.watcher === undefined && (mayOverlapPlain(server, client) || mayForward(server, connection));
+    return client.watcher === undefined && (mayOverlapPlain(server, client) || mayForwardExec(server, client));
   return command.name === 'multi' || isInvalidation(command) || (isPlain(command) && command.keys.length !== 0);
 }

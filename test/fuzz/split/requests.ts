@@ -106,6 +106,7 @@ export class Requests {
     return this.#one<Words[]>(
       [5, () => this.#some(0, 6, () => (this.#random.chance(0.12) ? this.#script() : this.#inUnit()))],
       [1, () => this.#some(1, 2, () => this.#script())],
+      [1, () => [['SELECT', Number(this.#random.chance(0.2))]]],
       [2, () => this.#some(5, 20, () => ['SET', this.#key('string'), this.#value()])],
       [2, () => this.#some(5, 20, () => counted(this.#key('count'))).flat()],
     );

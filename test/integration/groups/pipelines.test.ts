@@ -1,8 +1,9 @@
 /** Pipelines of scripts, transactions and commands whose keys are in another group. */
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { binOf } from '../../../src/coordinator/partition/protocol/map.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
-import { ask, Groups, tagIn } from '../../support/groups.js';
-import { plain, type RawClient, request } from '../../support/raw-client.js';
+import { ask, Groups, statusOf, tagIn } from '../../support/groups.js';
+import { plain, type RawClient, request, type Word } from '../../support/raw-client.js';
 import { waitFor } from '../../support/wait.js';
 
 const INCR = "return redis.call('INCR', KEYS[1])";
@@ -50,6 +51,71 @@ it('sends them all before the first reply, and publishes only after the writes',
   expect((await client.replies(expected.length)).map(plain)).toEqual(expected);
   expect(await listener.replies(5)).toHaveLength(5);
   for (const one of [client, listener]) one.close();
+});
+
+/** Sends the requests behind a script that the suspended owner cannot answer. Resolves to their replies. */
+async function behindScript(requests: Word[][], meanwhile?: () => Promise<unknown>): Promise<unknown[]> {
+  const client = await asked.open();
+  onTestFinished(() => client.close());
+  onTestFinished(() => owner.resume());
+  const script = ['EVALSHA', sha, 1, `${tagIn(1)}ahead`];
+  await client.call(...script);
+  owner.stop();
+  client.send(Buffer.concat([script, ...requests].map((words) => request(...words))));
+  // These rounds through the log give the requests time to run too early.
+  for (let i = 0; i < 5; i++) await ask(asked, 'INCR', `${tagIn(0)}rounds`);
+  await meanwhile?.();
+  owner.resume();
+  return (await client.replies(1 + requests.length)).slice(1).map(plain);
+}
+
+it.each([
+  ['alone', []],
+  ['beside a script', [['EVAL', 'return 1', 0]]],
+])("applies a transaction's SELECT %s to the requests after it", async (_, others) => {
+  const [key, bin] = [`${tagIn(1)}selected`, binOf(1, 0)];
+  const { group, groups: all } = await statusOf(asked);
+  if (all.find(({ id }) => id === group)?.bins.includes(bin)) await groups.move(0, 1, [bin]);
+  await ask(asked, 'SET', key, 'in database 0');
+  const replies = await behindScript([
+    ['MULTI'],
+    ['SELECT', 1],
+    ...others,
+    ['EXEC'],
+    ['GETSET', key, 'in 1'],
+    ['DEL', key],
+  ]);
+  expect(replies.slice(-2)).toEqual([null, 1]);
+  expect(await ask(asked, 'GET', key)).toBe('in database 0');
+});
+
+it("applies a transaction's HELLO to the requests after it", async () => {
+  const key = `${tagIn(1)}scores`;
+  await ask(asked, 'ZADD', key, 1.5, 'member');
+  const replies = await behindScript([['MULTI'], ['HELLO', 3], ['EXEC'], ['ZSCORE', key, 'member']]);
+  expect(replies.at(-1)).toBe(1.5);
+});
+
+it.each([
+  ['alone', []],
+  ['beside a write', [['SET', `${tagIn(0)}published`, 1]]],
+])("publishes a transaction's message %s only after the earlier writes", async (_, others) => {
+  const listener = await asked.open();
+  onTestFinished(() => listener.close());
+  await listener.call('SUBSCRIBE', 'after');
+  await behindScript([['MULTI'], ...others, ['PUBLISH', 'after', 'm'], ['EXEC']], async () =>
+    expect(await listener.call('PING')).toEqual(['pong', '']),
+  );
+  expect(plain(await listener.reply())).toEqual(['message', 'after', 'm']);
+});
+
+it('sends a transaction with a PUBLISH at once if it follows the earlier requests to their group', async () => {
+  const near = `${tagIn(0)}passed`;
+  const requests = [['MULTI'], ['SET', `${tagIn(1)}published`, 1], ['PUBLISH', 'unheard', 'm'], ['EXEC']];
+  const replies = await behindScript([...requests, ['SET', near, 'reached']], () =>
+    waitFor(async () => (await ask(asked, 'GET', near)) === 'reached'),
+  );
+  expect(replies.slice(-2)).toEqual([['OK', 0], 'OK']);
 });
 
 it('keeps their order while the key moves to and fro', { timeout: 120_000 }, async () => {

@@ -80,6 +80,12 @@ export class Relays {
     return own === undefined ? sender.forwarded.count === 0 : [...own.values()].every(({ fits }) => fits());
   }
 
+  /** Whether the client's only relay of its own is that to this group. */
+  ownsOnly(group: GroupId, sender: Connection): boolean {
+    const own = this.#own.get(sender);
+    return own?.size === 1 && own.has(group);
+  }
+
   /** Whether the other nodes check the client's next requests against its user's rules. */
   isRestricted(sender: Connection): boolean {
     return sender.user?.isUnrestricted === false && this.#own.has(sender);

@@ -11,7 +11,7 @@ import type { CommandQueue } from '../../../acceptor/connection/command-queue.js
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import { type Command, subcommandByName } from '../../../config/commands/table.js';
-import { ROUTE_HERE } from '../../../engine/layout/bins.js';
+import { ROUTE_HERE, ROUTE_WAIT } from '../../../engine/layout/bins.js';
 import { COMMAND_LOCAL, COMMAND_WRITE } from '../../../engine/layout/command.js';
 import { PLACE_AWAY, PLACE_CROSS, PLACE_REACHING, PLACE_SLOT } from '../../../engine/layout/routes.js';
 import { readFrame } from '../../../rings/messages/frames.js';
@@ -116,6 +116,20 @@ export function staysHere({ routing, acceptor }: Parts, { connection, watcher }:
 /** Under `cluster-cross-slot refuse`, the manual promises that a writing transaction waits for earlier plain commands. */
 export function mayOverlapPlain({ routing }: Parts, client: Client): boolean {
   return !client.connection.queue?.has(COMMAND_LOCAL | (routing.crossSlot.splits(client) ? 0 : COMMAND_WRITE));
+}
+
+/**
+ * Whether the transaction may start beside the client's requests on relays of its own. Those relays would keep the old
+ * database, protocol or user after a SELECT, HELLO or AUTH. A PUBLISH stays behind the requests only on the same relay.
+ */
+export function mayOverlapOwn(server: Parts, { connection }: Client): boolean {
+  const { queue } = connection;
+  if (connection.forwarded.count === 0 || !queue?.has(COMMAND_LOCAL)) return true;
+  const { table, singles } = server.routing;
+  const { place, keyless } = locateAll(server, queue, server.acceptor.records.database(connection));
+  if (![...keyless].some((command) => command.place === 'acceptor')) return true;
+  const isForwarded = (place & (PLACE_AWAY | PLACE_CROSS)) === PLACE_AWAY && routeOf(place) !== ROUTE_WAIT;
+  return isForwarded && singles.relays.ownsOnly(table.ownerOf(routeOf(place)), connection);
 }
 
 /**
