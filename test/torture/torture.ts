@@ -194,6 +194,18 @@ async function playRound(
   const ballast = new Ballast(cluster);
   const endKinds = kinds.start();
   const endCompany = cluster.accompany(workload, new Random(seed + round));
+  const endClients = (): Promise<unknown> =>
+    Promise.all([
+      workload.end(),
+      pipelines.end(),
+      splits.end(),
+      readers.end(),
+      ballast.end(),
+      leaderless?.end(),
+      scripts?.end(),
+      endKinds(),
+      endCompany(),
+    ]);
   const done: string[] = [];
   try {
     if (hasOneWayCut) await cluster.heal(true);
@@ -209,20 +221,11 @@ async function playRound(
     await cluster.leader();
     await sleep(REST_MS);
   } catch (error) {
+    // The clients of a node that is still suspended fail too, and their error would hide this one.
+    await endClients().catch(() => {});
     throw new Error(`${done.join(', ')}: ${(error as Error).message}`);
-  } finally {
-    await Promise.all([
-      workload.end(),
-      pipelines.end(),
-      splits.end(),
-      readers.end(),
-      ballast.end(),
-      leaderless?.end(),
-      scripts?.end(),
-      endKinds(),
-      endCompany(),
-    ]);
   }
+  await endClients();
   try {
     if (cluster.isPartitioned) await cluster.settle();
     await scripts?.verify(total.scripts);
