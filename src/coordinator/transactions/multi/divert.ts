@@ -119,15 +119,18 @@ export function mayOverlapPlain({ routing }: Parts, client: Client): boolean {
 }
 
 /**
- * Whether the transaction may start beside the client's requests on relays of its own. Those relays would keep the old
- * database, protocol or user after a SELECT, HELLO or AUTH. A PUBLISH stays behind the requests only on the same relay.
+ * Whether the transaction may start while earlier requests are in flight on the client's own relays. One with SELECT,
+ * HELLO or AUTH may not, because later requests would take those relays, which keep their database, protocol and user.
+ * One with a PUBLISH may only if it follows all those requests on one relay, or its message could overtake them.
  */
 export function mayOverlapOwn(server: Parts, { connection }: Client): boolean {
   const { queue } = connection;
   if (connection.forwarded.count === 0 || !queue?.has(COMMAND_LOCAL)) return true;
   const { table, singles } = server.routing;
   const { place, keyless } = locateAll(server, queue, server.acceptor.records.database(connection));
-  if (![...keyless].some((command) => command.place === 'acceptor')) return true;
+  const onAcceptor = [...keyless].filter((command) => command.place === 'acceptor');
+  if (onAcceptor.length === 0) return true;
+  if (!onAcceptor.every(({ name }) => PORTABLE.includes(name))) return false;
   const isForwarded = (place & (PLACE_AWAY | PLACE_CROSS)) === PLACE_AWAY && routeOf(place) !== ROUTE_WAIT;
   return isForwarded && singles.relays.ownsOnly(table.ownerOf(routeOf(place)), connection);
 }
