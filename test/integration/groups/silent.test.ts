@@ -56,6 +56,32 @@ it('repeats reads, and gives up on writes and blocking commands', LONG, async ()
   for (const client of [...clients, blocked]) client.close();
 });
 
+it('forwards to a leader that has failed as soon as it is back', LONG, async () => {
+  const [asked, owner] = [await cluster.leader(0), await cluster.leader(1)];
+  const followers = cluster.groups[1]?.nodes.filter((node) => node !== owner) ?? [];
+  const client = await asked.open();
+  onTestFinished(() => client.close());
+  const write = () => client.call('SET', `${KEY}:returned`, 'value');
+  const hasRelay = async (node: ClusterNode) =>
+    /cmd=set .*lib-name=ringshard-relay/.test(String(await ask(node, 'CLIENT', 'LIST')));
+  expect(await write()).toBe('OK');
+  await silenceOwner();
+  await waitFor(async () => (await write()) === 'OK');
+  owner.resume();
+  await waitFor(async () => (await owner.raftInfo())?.role === 'follower');
+  await waitFor(() => ask(owner, 'CLUSTER', 'FAILOVER').catch(() => false));
+  await cluster.until(
+    ({ groups }) => groups.some(({ nodes }) => nodes.some(({ name, role }) => name === owner.id && role === 'leader')),
+    [asked],
+  );
+  // Its failure is recent, so the first of these writes may go to a follower.
+  await waitFor(async () => (await write()) === 'OK' && hasRelay(owner));
+  await waitFor(async () => !(await Promise.all(followers.map(hasRelay))).includes(true));
+  followers[0]?.stop();
+  onTestFinished(() => followers[0]?.resume());
+  expect(await write()).toBe('OK');
+});
+
 it('lets cluster clients recover with the settings in the manual', LONG, async () => {
   // The silent node is the first that a new client tries.
   const owner = await cluster.leader(1);

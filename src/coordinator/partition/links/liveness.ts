@@ -58,6 +58,11 @@ export class Liveness {
     Object.assign(this.#of(address), { failedAt: this.now(), failsAtOnce });
   }
 
+  /** Call when the node serves again. An answer alone does not show that, since a node that loads answers too. */
+  forgetFailure(address: LinkAddress): void {
+    this.#of(address).failedAt = -Infinity;
+  }
+
   /** Undefined if the node owes no answer. */
   silentMs(address: LinkAddress): number | undefined {
     const { silentSince } = this.#of(address);

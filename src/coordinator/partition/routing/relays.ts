@@ -11,6 +11,7 @@ import type { Word } from '../../../acceptor/clients/in-process/request-writer.j
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import type { ConnectionRecords } from '../../../acceptor/connection/connection-records.js';
 import type { Environment } from '../../../acceptor/environment.js';
+import { debugAssert, IS_DEBUG } from '../../../base/assert.js';
 import { MISS_WAIT_MS } from '../../../rings/messages/trouble.js';
 import { abort, ticketOf } from '../links/dial.js';
 import type { Links } from '../links/links.js';
@@ -23,6 +24,8 @@ import { awaitsForwarded, FORWARDED_REPLIES } from './send-window.js';
 /** A spare relay is closed after this long. */
 const SPARE_MS = 10_000;
 const RETRY_MS = 50;
+/** Protocol, database and hops, such as every node accepts. */
+const PROBE_SETTINGS: readonly Word[] = [2, 0, 1];
 
 export interface RelaysOptions extends Pick<RelayHost, 'elapsed' | 'afterTurn'>, Pick<Environment, 'config'> {
   readonly links: Links;
@@ -40,6 +43,8 @@ export interface BorrowedRelay {
 export interface ExclusiveRelay extends BorrowedRelay {
   /** Whether the client still has the protocol, database and rights that the relay was opened with. */
   readonly fits: () => boolean;
+  /** Like `fits`, but without the rights, which another client can change at any time. */
+  readonly hasSettings: () => boolean;
 }
 
 interface Purpose {
@@ -58,6 +63,8 @@ interface Destination {
   nodes: string;
   /** No node could be reached. Requests fail at once, until a probe succeeds. */
   isDown: boolean;
+  /** A relay was opened to a follower, because the leader had failed or was unknown. */
+  usesFollower: boolean;
   isProbing: boolean;
 }
 
@@ -80,7 +87,7 @@ export class Relays {
     return own === undefined ? sender.forwarded.count === 0 : [...own.values()].every(({ fits }) => fits());
   }
 
-  /** Whether the client's only relay of its own is that to this group. */
+  /** Whether the client has its own relay to this group, and to no other. */
   ownsOnly(group: GroupId, sender: Connection): boolean {
     const own = this.#own.get(sender);
     return own?.size === 1 && own.has(group);
@@ -95,6 +102,7 @@ export class Relays {
   own(group: GroupId, sender: Connection): Relay {
     const own = this.#own.get(sender) ?? new Map<GroupId, ExclusiveRelay>();
     const exclusive = own.get(group) ?? this.exclusive(group, sender, sender.user);
+    if (IS_DEBUG) debugAssert(exclusive.hasSettings(), "a client's own relay has the client's database and protocol");
     this.#own.set(sender, own.set(group, exclusive));
     return exclusive.relay;
   }
@@ -127,9 +135,10 @@ export class Relays {
 
   /** With `user`, the other node applies that user's rules, also to what a script does. */
   exclusive(group: GroupId, sender: Connection, user?: User): ExclusiveRelay {
-    const settings = [...this.#settings(sender), ...rulesOf(user)];
-    const fits = (): boolean => [...this.#settings(sender), ...rulesOf(sender.user)].join(' ') === settings.join(' ');
-    return { ...this.#borrow(group, settings, false), fits };
+    const [settings, rules] = [this.#settings(sender), rulesOf(user)];
+    const hasSettings = (): boolean => this.#settings(sender).every((word, i) => word === settings[i]);
+    const fits = (): boolean => hasSettings() && rulesOf(sender.user).join(' ') === rules.join(' ');
+    return { ...this.#borrow(group, [...settings, ...rules], false), fits, hasSettings };
   }
 
   /** Like `exclusive`, for slot locks, which no other member can grant. */
@@ -165,6 +174,7 @@ export class Relays {
       spare: new Map(),
       nodes: this.#nodesText(group),
       isDown: false,
+      usesFollower: false,
       isProbing: false,
     };
     this.#destinations.set(group, added);
@@ -227,8 +237,11 @@ export class Relays {
       }
       try {
         const socket = await links.dial(links.addressOf(node), wait, { settings, lendsData: true });
-        this.#links.set(socket, { group, node, ticket: ticketOf(socket), led: links.leads(links.addressOf(node)) });
+        const led = links.leads(links.addressOf(node));
+        this.#links.set(socket, { group, node, ticket: ticketOf(socket), led });
         this.#destination(group).isDown = false;
+        // A leader that refuses these settings would pass the probe, and then refuse them again.
+        this.#destination(group).usesFollower ||= !led && !isRefused;
         return socket;
       } catch (error) {
         const { message, cause } = error as Error;
@@ -247,12 +260,17 @@ export class Relays {
     for (const [group, destination] of this.#destinations) {
       const nodes = this.#nodesText(group);
       if (nodes === destination.nodes) continue;
-      const spare = [...destination.spare.values()].flat().map(({ relay }) => relay);
-      for (const relay of [...destination.shared.values(), ...spare]) relay.retire();
-      destination.shared.clear();
-      Object.assign(destination, { nodes, spare: new Map(), isDown: false });
-      this.#options.onReplaced();
+      destination.nodes = nodes;
+      this.#replace(destination);
     }
+  }
+
+  #replace(destination: Destination): void {
+    const spare = [...destination.spare.values()].flat().map(({ relay }) => relay);
+    for (const relay of [...destination.shared.values(), ...spare]) relay.retire();
+    destination.shared.clear();
+    Object.assign(destination, { spare: new Map(), isDown: false, usesFollower: false });
+    this.#options.onReplaced();
   }
 
   /** Called periodically. */
@@ -276,16 +294,36 @@ export class Relays {
         while (list[0] !== undefined && now - list[0].since > SPARE_MS) list.shift()?.relay.close();
         if (list.length === 0) destination.spare.delete(key);
       }
+      if (destination.isProbing) continue;
       const isNeeded = destination.isDown && this.#map?.claims.some(({ owner }) => owner === group) === true;
-      if (isNeeded && !destination.isProbing) void this.#probe(group, destination);
+      if (isNeeded) void this.#probe(group, destination);
+      else if (destination.usesFollower) void this.#returnToLeader(group, destination);
     }
   }
 
   async #probe(group: GroupId, destination: Destination): Promise<void> {
     destination.isProbing = true;
-    const outcome = await this.#connect(group, { settings: [2, 0, 1] }, () => 'none');
+    const outcome = await this.#connect(group, { settings: PROBE_SETTINGS }, () => 'none');
     if (typeof outcome !== 'string') outcome.destroy();
     destination.isProbing = false;
+  }
+
+  /**
+   * Replaces the relays if the leader serves again. A follower adds a hop, and if it goes silent, the errors of its
+   * writes wait for the limit on a request (links/outcomes.ts).
+   */
+  async #returnToLeader(group: GroupId, destination: Destination): Promise<void> {
+    const { links } = this.#options;
+    const addresses = links.nodesOf(group).map((node) => links.addressOf(node));
+    const leader = addresses.find((address) => links.leads(address));
+    if (leader === undefined) return;
+    destination.isProbing = true;
+    const socket = await links.dial(leader, () => 'none', { settings: PROBE_SETTINGS }).catch(() => undefined);
+    destination.isProbing = false;
+    if (socket === undefined) return;
+    socket.destroy();
+    links.liveness.forgetFailure(leader);
+    this.#replace(destination);
   }
 
   close(): void {
