@@ -21,7 +21,9 @@ interface Footprint {
 
 async function probed(options: Options) {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-'));
-  const server = await startServer({ dir, ...options }, { env: { NODE_OPTIONS: `--require "${PROBE}"` } });
+  const env = { NODE_OPTIONS: `--require "${PROBE}"` };
+  // The default, which `npm run test:io-threads` changes. A client would then start a further thread.
+  const server = await startServer({ dir, 'io-threads': 1, ...options }, { env });
   onTestFinished(async () => {
     await server.kill();
     rmSync(dir, { recursive: true });
