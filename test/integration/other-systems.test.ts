@@ -84,11 +84,13 @@ it('without /proc, finds the limit on open files with one shell and no diagnosti
 });
 
 describe('a closed console of Windows', () => {
-  const asWindows = (): string[] => preloading("Object.defineProperty(process, 'platform', { value: 'win32' });");
+  // Without TEMP, Node.js would put its compile cache into the working directory.
+  const AS_WINDOWS = `process.env.TEMP = require('node:os').tmpdir();
+    Object.defineProperty(process, 'platform', { value: 'win32' });`;
 
   it('stops a server with a last save', async () => {
     const options = { dir: newDirectory(), save: '3600 1' };
-    const server = await servers.start(options, { node: asWindows() });
+    const server = await servers.start(options, { node: preloading(AS_WINDOWS) });
     await (await servers.open(server)).call('SET', 'key', 'value');
     server.signal('SIGHUP');
     await waitFor(() => server.hasExited);
@@ -99,7 +101,7 @@ describe('a closed console of Windows', () => {
   it('is not passed on by `ringshard run`, since the command gets it from the console', async () => {
     // The command outlives the signal, which the preload reports after the program's own listener has run.
     const seen = join(newDirectory(), 'seen');
-    const node = preloading(`Object.defineProperty(process, 'platform', { value: 'win32' });
+    const node = preloading(`${AS_WINDOWS}
       process.on('SIGHUP', () => setImmediate(() => fs.writeFileSync(${JSON.stringify(seen)}, '')));`);
     const script = join(newDirectory(), 'command.cjs');
     const command = `process.kill(process.ppid, 'SIGHUP');
