@@ -1,4 +1,5 @@
 /** What `cluster-cross-slot` does beyond giving one server's replies, which test/fuzz/split checks. */
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
@@ -208,8 +209,11 @@ it('refuses for lack of memory only what is for the full group', async () => {
 it('serves others beside an endless split script, until SCRIPT KILL ends it', async () => {
   await ask(asked, 'CONFIG', 'SET', 'busy-reply-threshold', '1');
   onTestFinished(async () => void (await ask(asked, 'CONFIG', 'SET', 'busy-reply-threshold', '5000')));
-  const reply = (await open()).call('EVAL', "redis.call('INCR', KEYS[2]) while true do end", 2, NEAR, FAR);
+  const endless = "redis.call('INCR', KEYS[2]) while true do end";
+  const reply = (await open()).call('EVAL', endless, 2, NEAR, FAR);
   await waitFor(async () => (await ask(asked, 'GET', FAR)) === '1');
+  await waitFor(() => asked.output.includes(`may end it name=${createHash('sha1').update(endless).digest('hex')}`));
+  expect(await ask(asked, 'PING')).toBe('PONG');
   expect(await (await open()).call('EVAL', INCR_ALL, 0, NEAR, FAR)).toBe('done');
   await ask(asked, 'SCRIPT', 'KILL');
   expect(await reply).toMatch(PART_WAY);

@@ -21,7 +21,7 @@ const HAS_WRITTEN = new Failure(
 const IS_LOGGED = new Failure('UNKILLABLE The busy script is being applied from the log. It ends at its step limit.');
 
 /**
- * A script on a script thread, or between two runs there. Once it is overdue, it is registered as a long lock whose
+ * A script on a script thread, or between two runs there. Once it is busy, it is registered as a long lock whose
  * shards answer BUSY.
  */
 export class LongScript implements LongLock {
@@ -45,6 +45,16 @@ export class LongScript implements LongLock {
     this.task = task;
     this.kind = task.run.functionName === undefined ? 'SCRIPT' : 'FUNCTION';
     this.busy = `BUSY Redis is busy running a script. You can only call ${this.kind} KILL or SHUTDOWN NOSAVE.`;
+  }
+
+  /** It runs call by call, on no shard (eval/split-script.ts). */
+  get isSplit(): boolean {
+    return 'call' in this.task;
+  }
+
+  /** A split script is never busy, or PING would fail while it merely waits for a lock or a leader. */
+  get isBusy(): boolean {
+    return this.isOverdue && !this.isSplit;
   }
 
   kill(error: Failure): void {
@@ -72,7 +82,7 @@ export class LongScripts {
     const script = new LongScript(task);
     const busyMs = task.dryRun?.limits.busyMs ?? Number(this.#server.config.current.busyReplyThreshold);
     const threshold = Math.min(busyMs, TIMER_MAX_MS);
-    if (threshold > 0) script.timer = setTimeout(() => this.#turnBusy(script), threshold).unref();
+    if (threshold > 0) script.timer = setTimeout(() => this.#turnOverdue(script), threshold).unref();
     if (this.#isStopping) stop(script);
     this.running.add(script);
     return script;
@@ -80,7 +90,7 @@ export class LongScripts {
 
   /** Call when the script's shards have changed. */
   update(script: LongScript): void {
-    if (script.isOverdue) this.#server.dispatcher.longLocks.add(script);
+    if (script.isBusy) this.#server.dispatcher.longLocks.add(script);
   }
 
   /** Call when the script gives up its shards. */
@@ -97,7 +107,7 @@ export class LongScripts {
     for (const listener of script.listeners.splice(0)) listener();
   }
 
-  #turnBusy(script: LongScript): void {
+  #turnOverdue(script: LongScript): void {
     const ms = Math.round(performance.now() - script.since);
     const text = `Slow script detected: still in execution after ${ms} milliseconds. ${script.kind} KILL may end it`;
     this.#server.log.warning(text, { name: nameOf(script.task.run) });
@@ -178,7 +188,7 @@ function isDue({ isOverdue, timer }: LongScript): boolean {
 
 /** A split script cannot be rolled back, and delays nobody. So it has as long as other requests. */
 function stop(script: LongScript): void {
-  if (script.task.logged === undefined && !('call' in script.task)) script.kill(SHUT_DOWN);
+  if (script.task.logged === undefined && !script.isSplit) script.kill(SHUT_DOWN);
 }
 
 function refusalToKill(script: LongScript, kind: Kind): Failure | undefined {
