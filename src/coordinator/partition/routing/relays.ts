@@ -24,7 +24,7 @@ import { awaitsForwarded, FORWARDED_REPLIES } from './send-window.js';
 /** A spare relay is closed after this long. */
 const SPARE_MS = 10_000;
 const RETRY_MS = 50;
-/** Protocol, database and hops, such as every node accepts. */
+/** A probe's protocol, database and hops. Every node accepts these. */
 const PROBE_SETTINGS: readonly Word[] = [2, 0, 1];
 
 export interface RelaysOptions extends Pick<RelayHost, 'elapsed' | 'afterTurn'>, Pick<Environment, 'config'> {
@@ -240,7 +240,7 @@ export class Relays {
         const led = links.leads(links.addressOf(node));
         this.#links.set(socket, { group, node, ticket: ticketOf(socket), led });
         this.#destination(group).isDown = false;
-        // A leader that refuses these settings would pass the probe, and then refuse them again.
+        // If the leader has refused these settings, there is no returning to it: it would accept a probe, but not this relay.
         this.#destination(group).usesFollower ||= !led && !isRefused;
         return socket;
       } catch (error) {
