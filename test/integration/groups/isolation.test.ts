@@ -405,5 +405,17 @@ it('ends the locks of a frozen holder and of a long script, and no later step of
   await waitFor(async () => (await ask(first, 'GET', KEY)) === 'long');
   await ask(first, 'SET', FAR, 'end');
   expect(await long).toBeNull();
-  expect(await infoField(second, 'cluster', 'cluster_cross_slot_unisolated')).toBe('1');
+  const unisolated = () => infoField(second, 'cluster', 'cluster_cross_slot_unisolated');
+  expect(await unisolated()).toBe('1');
+
+  // These scripts take no further step that could end their locks.
+  await ask(second, 'CONFIG', 'SET', 'busy-reply-threshold', 1);
+  for (const [i, body] of ['', "redis.call('PING')"].entries()) {
+    const source = `redis.call('MGET', KEYS[1], KEYS[2]) while true do ${body} end`;
+    const spinning = pipe(second, ['EVAL', source, 2, KEY, FAR]);
+    await waitFor(async () => (await unisolated()) === `${2 + i}`);
+    expect(await ask(first, 'SET', KEY, 'free')).toBe('OK');
+    expect(await ask(second, 'SCRIPT', 'KILL')).toBe('OK');
+    expect(await spinning).toMatch(/killed/i);
+  }
 });

@@ -13,9 +13,11 @@ import type { GroupId } from '../protocol/map.js';
 import { ESCALATION_LOCK, type LockId } from './lock-id.js';
 import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer } from './lock-protocol.js';
 
-/** A unit gives up its locks after this many steps, or when it has spent this many periods between them. */
+/** A unit gives up its locks after this many steps, or when its scripts have computed for this many periods. */
 const STEPS_MAX = 1000;
 const COMPUTING_PERIODS_MAX = 4;
+/** It also does after this many periods in a row of commands that take no locks, which may be waiting for the unit's own. */
+const STALLED_PERIODS_MAX = 4;
 /** A unit with fewer steps keeps its locks however long they take, so that a short script stays isolated through an election. */
 const SLOW_STEPS_MIN = 32;
 /** How long a unit with locks first waits for further ones. It doubles with each attempt, up to a period. */
@@ -47,6 +49,14 @@ export interface LockChannel {
 }
 
 export type Unisolated = 'long' | 'deadlock' | 'all keys' | 'earlier release';
+
+/** What a unit's locks need to know of its scripts. The script executor keeps it up to date. */
+export interface ScriptProgress {
+  /** Set while a script runs. */
+  thread: { readonly isComputing: boolean } | undefined;
+  /** The script has begun a call since the unit's last step. */
+  hasCalled: boolean;
+}
 
 export interface LockClientPorts<Channel> {
   readonly periodMs: number;
@@ -82,12 +92,14 @@ export class LockClient<Channel extends LockChannel> {
   hasEffects = false;
   /** It has needed a further lock after that. */
   hasLockedLate = false;
+  readonly script: ScriptProgress = { thread: undefined, hasCalled: false };
   #deadline: number | undefined;
   #firstStepAt = 0;
   #attempts = 0;
   #failures = 0;
   #steps = 0;
   #computingPeriods = 0;
+  #stalledPeriods = 0;
   /** A step is running, or the locks are being given up. */
   #running: Promise<unknown> | undefined;
   #hasAdvanced = false;
@@ -152,6 +164,7 @@ export class LockClient<Channel extends LockChannel> {
     this.#stopRenewing = undefined;
     this.#steps = 0;
     this.#computingPeriods = 0;
+    this.#stalledPeriods = 0;
   }
 
   async #inTurn<T>(run: () => Promise<T>): Promise<T> {
@@ -164,6 +177,8 @@ export class LockClient<Channel extends LockChannel> {
     } finally {
       this.#running = undefined;
       this.#hasAdvanced = true;
+      this.#stalledPeriods = 0;
+      this.script.hasCalled = false;
     }
   }
 
@@ -205,16 +220,27 @@ export class LockClient<Channel extends LockChannel> {
   /** Renews the locks unless a step is stuck, for which other clients must not wait. */
   readonly #renew = (): void => {
     this.#stopRenewing = this.#ports.setTimer(this.#ports.periodMs, this.#renew);
-    const isComputing = this.#running === undefined;
-    if (isComputing && ++this.#computingPeriods >= COMPUTING_PERIODS_MAX) {
+    const isBetweenSteps = this.#running === undefined;
+    if (isBetweenSteps && this.#countPeriod()) {
       // The next step, or `validate`, gets the outcome.
       this.#running = this.#unlock('long');
       this.#running.catch(() => {});
-    } else if ((isComputing || this.#hasAdvanced) && !this.#mayHaveExpired) {
+    } else if ((isBetweenSteps || this.#hasAdvanced) && !this.#mayHaveExpired) {
       for (const open of this.#open.values()) if (open.hasLocks) void this.#call(open, [], 0);
     }
     this.#hasAdvanced = false;
   };
+
+  /**
+   * Counts a period that has ended between two steps, and returns whether the locks must be given up. A script that is
+   * only passing between its thread and the acceptor is not counted: on a busy machine, that is most of its time.
+   */
+  #countPeriod(): boolean {
+    const { thread, hasCalled } = this.script;
+    if (thread?.isComputing === true) this.#computingPeriods++;
+    if (!this.#hasAdvanced && (thread === undefined || hasCalled)) this.#stalledPeriods++;
+    return this.#computingPeriods >= COMPUTING_PERIODS_MAX || this.#stalledPeriods >= STALLED_PERIODS_MAX;
+  }
 
   async #acquire(locks: readonly LockId[]): Promise<void> {
     for (const lock of locks) this.wanted.add(lock);

@@ -147,12 +147,12 @@ export class SplitScript {
   /** Runs the script once. Resolves to the error that has stopped it, or to OK. A transaction passes its `thread`. */
   async attempt(thread?: ScriptThread): Promise<Answer> {
     const { executor, scripts } = this.#server;
-    const [client, run] = [this.#client, this.#run];
+    const [client, run, progress] = [this.#client, this.#run, this.#unit.locks.script];
     this.#used.clear();
     this.#expiries.clear();
     this.#expiryWaits = 0;
     const outcome = await executor.runSplit(
-      { client, run, ask: (...question) => scripts.ask(client, ...question), call: this.#call },
+      { client, run, ask: (...question) => scripts.ask(client, ...question), call: this.#call, progress },
       thread,
     );
     if (outcome instanceof Failure) return this.failure(outcome);

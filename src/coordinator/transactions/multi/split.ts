@@ -137,7 +137,7 @@ export class SplitTransaction<Parts extends TransactionParts> {
   }
 
   /**
-   * The thread comes before the first lock. A holder that waited for one would lose its isolation as if it computed, and
+   * The thread comes before the first lock. A holder that waited for one would lose its isolation after a second, and
    * the transactions on the threads may be waiting for its locks.
    */
   async #withThread(run: () => Promise<Answer>): Promise<Answer> {
