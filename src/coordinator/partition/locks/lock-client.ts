@@ -3,8 +3,9 @@
  * two-phase locking: a slot is locked before the first step that uses it, and all are released after the last step.
  *
  * No deadlock lasts. Until the unit has written, it waits only briefly while it has locks, and then starts over. After that
- * it can only wait, which is safe if no other unit does the same: hence ESCALATION_LOCK. One without that lock goes on
- * without any locks if it waits in vain, because an error would leave it half done.
+ * it can only wait, which is safe if no other unit does the same: hence ESCALATION_LOCK. One that did not ask for that lock
+ * goes on without any locks if it waits in vain, because an error would leave it half done in a healthy cluster. One that
+ * could not get it fails, as a unit may during any outage.
  *
  * Next: channel.ts, and lock-server.ts at each group's leader.
  */
@@ -103,6 +104,8 @@ export class LockClient<Channel extends LockChannel> {
   /** A step is running, or the locks are being given up. */
   #running: Promise<unknown> | undefined;
   #hasAdvanced = false;
+  /** It goes on without ESCALATION_LOCK, whose group is down. */
+  #hasSkippedEscalation = false;
   #stopRenewing: (() => void) | undefined;
 
   constructor(ports: LockClientPorts<Channel>, isShared: boolean) {
@@ -248,8 +251,9 @@ export class LockClient<Channel extends LockChannel> {
     this.#deadline ??= this.#ports.now() + this.#ports.timeoutMs;
     if (this.#steps !== 0) for (const open of this.#open.values()) open.isInDoubt = true;
     const outcome = await (this.hasEffects ? this.#acquireLate() : this.#acquireEarly());
+    const mustStayIsolated = this.#held.has(ESCALATION_LOCK) || this.#hasSkippedEscalation;
     if (outcome === 'unsupported') await this.#unlock('earlier release');
-    else if (outcome === 'busy' && this.hasEffects && !this.#held.has(ESCALATION_LOCK)) await this.#unlock('deadlock');
+    else if (outcome === 'busy' && this.hasEffects && !mustStayIsolated) await this.#unlock('deadlock');
     else if (outcome !== 'granted') throw errorOf(outcome);
   }
 
@@ -338,6 +342,7 @@ export class LockClient<Channel extends LockChannel> {
     if (isBrief || locks.some((lock) => lock !== ESCALATION_LOCK)) return outcome;
     // The escalation lock only prevents deadlocks, so a unit does without it if its group is down.
     this.wanted.delete(ESCALATION_LOCK);
+    this.#hasSkippedEscalation = true;
     return 'granted';
   }
 }

@@ -3,16 +3,18 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { LOCKED, type LockChannel, LockClient } from '../../../../../src/coordinator/partition/locks/lock-client.js';
 import { ESCALATION_LOCK } from '../../../../../src/coordinator/partition/locks/lock-id.js';
+import { Failure } from '../../../../../src/rings/messages/value.js';
 
 const PERIOD_MS = 250;
 const TIMEOUT_MS = 5000;
 const [FREE, TAKEN] = [1, 2];
 
-function unitWithClock() {
+function unitWithClock({ isEscalationDown = false } = {}) {
   const state = { now: 0, releasedAt: Number.POSITIVE_INFINITY, reasons: [] as string[], onTimer: () => {} };
   const channel: LockChannel = {
     isClosed: false,
     lock: async ({ locks, waitMs }) => {
+      if (isEscalationDown && locks.includes(ESCALATION_LOCK)) return new Failure('CLUSTERDOWN no answer');
       if (!locks.includes(TAKEN)) return 'granted';
       state.now += waitMs;
       return 'busy';
@@ -30,7 +32,7 @@ function unitWithClock() {
           state.onTimer = () => {};
         };
       },
-      ownerOf: () => 'group',
+      ownerOf: (lock) => (lock === ESCALATION_LOCK ? 'first' : 'second'),
       open: () => channel,
       onUnisolated: (reason) => state.reasons.push(reason),
     },
@@ -90,10 +92,13 @@ it('goes on without locks in a deadlock', async () => {
   expect(state.releasedAt).toBeLessThan(TIMEOUT_MS);
 });
 
-it('fails rather than lose its isolation if it has the escalation lock', async () => {
-  const { state, locks, write } = unitWithClock();
+it.each([
+  ['it has the escalation lock', false],
+  ["the escalation lock's group is down", true],
+])('fails rather than lose its isolation if %s', async (_name, isEscalationDown) => {
+  const { state, locks, write } = unitWithClock({ isEscalationDown });
   locks.wanted.add(ESCALATION_LOCK);
-  await write(FREE);
+  expect(await write(FREE)).toBeDefined();
   await expect(write(TAKEN)).rejects.toBe(LOCKED);
   expect(state.reasons).toEqual([]);
 });
