@@ -25,17 +25,28 @@ export interface Connection {
 }
 
 interface AnyClient {
-  readonly options?: { readonly keyPrefix?: unknown; readonly legacyMode?: boolean };
+  readonly options?: { readonly keyPrefix?: unknown; readonly legacyMode?: boolean; readonly scaleReads?: unknown };
   readonly _self?: { readonly _keyPrefix?: unknown };
   readonly v4?: AnyClient;
   readonly status?: string;
   readonly isOpen?: boolean;
   readonly stream?: { readonly writableCorked?: number; cork(): void; uncork(): void };
   readonly isCluster?: boolean;
+  nodes?(role: 'slave'): readonly { readonly stream?: object }[];
   call?(...words: readonly string[]): Promise<unknown>;
   sendCommand?(...args: unknown[]): Promise<unknown>;
   send?(command: string, args: readonly string[]): Promise<unknown>;
 }
+
+interface IoredisCommand {
+  /** Called each time that it is sent. ioredis 4 does not pass the socket. */
+  toWritable(socket?: object): unknown;
+}
+
+/** The commands of the adapters that a replica may answer from its own data. */
+const READS: ReadonlySet<unknown> = new Set(
+  'CACHE.GET CACHE.TAGS EVAL EXISTS FT.SEARCH GET PEXPIRETIME PTTL XRANGE'.split(' '),
+);
 
 /** Overrides a type mapping of node-redis, so that strings arrive as text. */
 const PLAIN_TYPES = { typeMapping: {} };
@@ -76,10 +87,30 @@ function withPrefix(send: Send, prefix: string): Send {
 function keyedSender(client: Required<AnyClient>): Send {
   return (words) => {
     const key = keyOf(words);
-    const sendCommand = (command: object): Promise<unknown> =>
-      client.sendCommand(Object.assign(command, { getKeys: () => (key === undefined ? [] : [key]) }));
+    // With any other `scaleReads`, the application has asked for reads at replicas.
+    const needsMaster = client.options.scaleReads === 'master' && READS.has(words[0]);
+    const sendCommand = (command: IoredisCommand): Promise<unknown> => {
+      Object.assign(command, { getKeys: () => (key === undefined ? [] : [key]) });
+      return needsMaster ? readAtMaster(client, command) : client.sendCommand(command);
+    };
     return client.call.apply({ options: {}, sendCommand }, words as string[]);
   };
+}
+
+/**
+ * A cluster of ioredis that has lost its master sends commands to any node, and it has sent READONLY to the replicas. Their
+ * data can predate a confirmed invalidation, so their reply counts as an outage.
+ */
+async function readAtMaster(client: Required<AnyClient>, command: IoredisCommand): Promise<unknown> {
+  const { toWritable } = command;
+  let isAtReplica = false;
+  command.toWritable = (socket) => {
+    isAtReplica = socket !== undefined && client.nodes('slave').some(({ stream }) => stream === socket);
+    return toWritable.call(command, socket);
+  };
+  const reply = await client.sendCommand(command);
+  if (isAtReplica) throw new Error('the client has no connection to the master');
+  return reply;
 }
 
 /** ioredis makes a system call for each command. Here those of concurrent callers share one. */

@@ -10,6 +10,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Cluster } from 'ioredis';
 import { Cluster as Cluster5 } from 'ioredis5';
 import { Keyv } from 'keyv';
 import { createCluster } from 'redis';
@@ -273,7 +274,7 @@ describe('one node', () => {
 });
 
 describe('three replicas', () => {
-  const { cluster } = useCluster(3, { shards: 2, appendfsync: 'no' });
+  const { cluster } = useCluster(3, { shards: 2, appendfsync: 'no', 'replica-max-staleness': 600_000 });
 
   it('with a fail-over', async () => {
     await check(clientsOf(cluster().nodes), async (workload) => {
@@ -309,6 +310,34 @@ describe('three replicas', () => {
       await check(clients, disturb, [follower]);
     },
   );
+
+  it.each([
+    [5, Cluster5 as unknown as typeof Cluster],
+    [6, Cluster],
+  ])('with a cluster of ioredis %i that has only a replica left', async (_version, Client) => {
+    const leader = await cluster().leader();
+    const follower = cluster().others(leader.id)[0] as ClusterNode;
+    const client = new Client([{ host: HOST, port: leader.ports.client }]).on('error', () => {});
+    onTestFinished(() => client.disconnect());
+    const [cache, store] = [createCache(client, PATIENT), new KeyvStore(client, PATIENT)];
+    const keyv = new Keyv({ store });
+    const write = (value: string) => Promise.all([cache.set('k', value), keyv.set('kv', value)]);
+    await write('old');
+    expect(await ioredisAt(follower.ports.client).get('k')).toBe('"old"');
+    await waitFor(async () => {
+      await new Promise((resolve) => client.refreshSlotsCache(resolve));
+      return client.nodes('slave').length === 2;
+    });
+    for (const link of cluster().around(follower.id)) link.hold();
+    expect(await write('new')).toEqual([true, true]);
+
+    // As when the master has died. The client must not find the others again.
+    client.refreshSlotsCache = (done) => done?.();
+    for (const node of client.nodes()) if (node.options.port !== follower.ports.client) node.disconnect();
+    await waitFor(() => client.nodes().length === 1);
+    expect(await client.get('k')).toBe('"old"');
+    expect([await cache.get('k'), await keyv.get('kv')]).toEqual([undefined, undefined]);
+  });
 
   it('with a follower that is cut off', async () => {
     const leader = await cluster().leader();
