@@ -252,6 +252,41 @@ describe.each(MODES)('with %j', (mode) => {
     checkInvalidation(how),
   );
 
+  it.runIf(!hasLog)("sends a transaction's invalidation before the reply to the next one", async () => {
+    const socket = open();
+    for (const line of ['SET k old', 'HELLO 3']) await ask(socket, line);
+    let text = '';
+    socket.on('data', (bytes) => (text += bytes));
+    // The first transaction must wait until the shards have heard of the tracking.
+    const read = ['MULTI', 'GET k', 'EXEC'];
+    const lines = ['CLIENT TRACKING ON', 'MULTI', 'GET k', 'SET k new', 'EXEC', ...read, ...read, 'ECHO last'];
+    socket.write(Buffer.concat(lines.map((line) => request(...line.split(' ')))));
+    await waitFor(() => text.includes('last'));
+    expect(text.match(/invalidate|old|new/g)).toEqual(['old', 'invalidate', 'new', 'new']);
+  });
+
+  it.each(['ON', 'ON BCAST'])('sends an invalidation ahead of later replies, with tracking %s', async (how) => {
+    await send(control, [['SADD', '{k}big', ...Array.from({ length: 30_000 }, (_, i) => `m${i}`)]]);
+    const socket = open();
+    for (const line of ['SET k old', 'HELLO 3', `CLIENT TRACKING ${how}`]) await ask(socket, line);
+    let text = '';
+    let atReply: string | undefined;
+    socket.on('data', (bytes) => {
+      text += bytes;
+      if (text.includes('old')) atReply ??= text;
+    });
+    const later = 'MULTI\r\nINCR n\r\nEXEC\r\n'.repeat(20);
+    for (const write of ['SET k old GET', 'MULTI\r\nSET k old GET\r\nEXEC']) {
+      for (const rest of ['SUNIONSTORE {k}copy {k}big {k}big\r\n', later]) {
+        await ask(socket, 'GET k');
+        [text, atReply] = ['', undefined];
+        socket.write(`${write}\r\n${rest}ECHO last\r\n`);
+        await waitFor(() => text.includes('last'));
+        expect(atReply, `${write}, ${rest.slice(0, 11)}`).toContain('$1\r\nk\r\n');
+      }
+    }
+  });
+
   async function checkInvalidation(how: string, tamper = () => {}): Promise<void> {
     const socket = open();
     for (const line of ['HELLO 3', `CLIENT TRACKING ${how}`]) await ask(socket, line);

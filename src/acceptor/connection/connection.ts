@@ -203,7 +203,7 @@ class ClientConnection {
   /** clients/clients.ts: there is input or output. Called once. */
   onActive: ((connection: Connection) => void) | undefined;
   /** Client tracking: there is input, or output is about to be sent. */
-  onTraffic: (() => void) | undefined;
+  onTraffic: ((isOutput: boolean) => void) | undefined;
   /** Client tracking: an acceptor command or an exchange has been answered. */
   onAnswered: (() => void) | undefined;
   /** CLIENT CACHING: a request has been framed, or an acceptor command has ended. Requires CONN_SINGLE. */
@@ -263,8 +263,8 @@ class ClientConnection {
     this.lastRead = number;
   }
 
-  noteActivity(): void {
-    this.onTraffic?.();
+  noteActivity(isOutput = false): void {
+    this.onTraffic?.(isOutput);
     const { onActive } = this;
     if (onActive === undefined) return;
     this.onActive = undefined;
@@ -641,7 +641,7 @@ class ClientConnection {
 
   /** Call before whole replies are written. Returns false if they are to be discarded. */
   #beginReplies(): boolean {
-    this.noteActivity();
+    this.noteActivity(true);
     this.beforeSend?.();
     return !this.#isSilent && this.#expectWholeReplies();
   }
@@ -689,7 +689,7 @@ class ClientConnection {
       releaseReferences(part.references);
       return;
     }
-    this.noteActivity();
+    this.noteActivity(true);
     this.beforeSend?.();
     if (part.references.length === 0) this.#output.write(part.from, part.start, part.end - part.start);
     else this.#output.writePart(part);
@@ -698,7 +698,7 @@ class ClientConnection {
 
   /** Like `send`, for chunks that do not change. */
   sendPieces(pieces: readonly (Buffer | Reference)[], isUnfinished: boolean, muted = this.replyMode.muted): void {
-    this.noteActivity();
+    this.noteActivity(true);
     if (muted || this.#isSilent) {
       releaseReferences(pieces);
       return;

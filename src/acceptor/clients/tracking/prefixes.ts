@@ -11,6 +11,8 @@ interface Prefix {
 
 export class Prefixes {
   readonly #prefixes = new Map<Name, Prefix>();
+  /** The tracking clients that have changed one of those keys. */
+  readonly #writers = new Set<Client>();
 
   get size(): number {
     return this.#prefixes.size;
@@ -36,20 +38,25 @@ export class Prefixes {
       keys.set(key, by);
       any = true;
     }
+    if (any && by?.tracking !== undefined) this.#writers.add(by);
     return any;
   }
 
-  /** Calls `notify` with the changed keys for each client of each prefix, then clears them. */
-  flush(notify: (client: Client, keys: readonly Name[]) => void): void {
+  /**
+   * Calls `notify` with the changed keys for each client of each prefix, then clears them. `isOwn` says that the client
+   * may have changed one of them itself.
+   */
+  flush(notify: (client: Client, keys: readonly Name[], isOwn: boolean) => void): void {
     for (const { clients, keys } of this.#prefixes.values()) {
       if (keys.size === 0) continue;
       const all = [...keys.keys()];
       for (const client of clients) {
         const includesOwn = client.tracking?.noLoop !== true;
         const changed = includesOwn ? all : all.filter((key) => keys.get(key) !== client);
-        if (changed.length !== 0) notify(client, changed);
+        if (changed.length !== 0) notify(client, changed, includesOwn && this.#writers.has(client));
       }
       keys.clear();
     }
+    this.#writers.clear();
   }
 }

@@ -7,6 +7,7 @@ import type { Answering, Connection } from '../../connection/connection.js';
 import { type BlockAllocator, LongText } from '../../connection/long-text.js';
 
 const CHUNK_BYTES = 8 * 1024;
+const OWN_BYTES_MAX = 64 * 1024;
 
 /** Consecutive messages that wait for the same reply. */
 interface Run {
@@ -17,6 +18,8 @@ interface Run {
   recent: string;
   /** Of all its messages. They count against the output limits. */
   bytes: number;
+  /** A copy of the messages about the client's own writes. It stops growing above OWN_BYTES_MAX. */
+  own: string;
 }
 
 export class InvalidationQueue {
@@ -29,11 +32,18 @@ export class InvalidationQueue {
     this.#allocator = allocator;
   }
 
-  add(message: string, after: Answering): void {
+  /** The waiting messages about the client's own writes, or null if they are too many to repeat. */
+  get own(): string | null {
+    let text = '';
+    for (const { own } of this.#runs) text += own;
+    return text.length > OWN_BYTES_MAX ? null : text;
+  }
+
+  add(message: string, after: Answering, isOwn: boolean): void {
     this.#connection.output.withheld += message.length;
     const run = this.#runs.at(-1);
     if (run?.after !== after) {
-      this.#runs.push({ after, chunks: undefined, recent: message, bytes: message.length });
+      this.#runs.push({ after, chunks: undefined, recent: message, bytes: message.length, own: isOwn ? message : '' });
       return;
     }
     if (run.recent.length >= CHUNK_BYTES) {
@@ -43,6 +53,7 @@ export class InvalidationQueue {
     }
     run.recent += message;
     run.bytes += message.length;
+    if (isOwn && run.own.length <= OWN_BYTES_MAX) run.own += message;
   }
 
   /** Removes and returns the oldest run, if its reply has been sent. */

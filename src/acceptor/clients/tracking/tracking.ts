@@ -6,7 +6,8 @@
  * that the client had in flight at the time are answered.
  *
  * Nor may it trail the reply to the client's own write, or the client could read the old value from its cache. So a
- * tracking client's output leaves in one write at the end of the turn.
+ * tracking client's output leaves in one write at the end of the turn. While such an invalidation is queued behind later
+ * requests, each of these writes has a copy of it, because it is not known which reply is that of the write.
  */
 
 import { CLASS_CHANGES, CLASS_TRACKING, NOTE_ALL_OUTDATED, NOTE_READ } from '../../../engine/layout/note.js';
@@ -72,7 +73,8 @@ export class Tracking implements NoteReader {
   readonly #table = new TrackingTable();
   readonly #prefixes = new Prefixes();
   #scheduled = false;
-  readonly #corked = new Set<Connection>();
+  /** The clients with traffic in this turn, and whether each has output. */
+  readonly #corked = new Map<Client, boolean>();
 
   constructor(options: TrackingOptions) {
     this.#options = options;
@@ -103,7 +105,7 @@ export class Tracking implements NoteReader {
     }
     this.#clients.set(client.id, client);
     client.connection.onAnswered = () => this.#sendQueued(client, queue);
-    client.connection.onTraffic = () => this.#cork(client.connection);
+    client.connection.onTraffic = (isOutput) => this.#cork(client, isOutput);
     this.#options.onClasses();
   }
 
@@ -119,19 +121,29 @@ export class Tracking implements NoteReader {
     this.#options.onClasses();
   }
 
-  #cork(connection: Connection): void {
-    if (this.#corked.has(connection)) return;
+  #cork(client: Client, isOutput: boolean): void {
+    const hasOutput = this.#corked.get(client);
     if (this.#corked.size === 0) setImmediate(this.#uncork);
-    this.#corked.add(connection);
-    connection.socket.cork?.();
+    if (hasOutput === undefined) client.connection.socket.cork?.();
+    if (hasOutput !== true) this.#corked.set(client, isOutput);
   }
 
   /** The posts go first, since some are for the target of a redirect. */
   readonly #uncork = (): void => {
+    for (const [client, hasOutput] of this.#corked) if (hasOutput) this.#copyOwn(client);
     this.#options.posts.flush();
-    for (const { socket } of this.#corked) socket.uncork?.();
+    for (const { connection } of this.#corked.keys()) connection.socket.uncork?.();
     this.#corked.clear();
   };
+
+  #copyOwn(client: Client): void {
+    const { connection } = client;
+    const own = this.#queues.get(client)?.own;
+    if (own === undefined || own === '' || !this.#options.isResp3(client)) return;
+    // Amid a reply, the copies would only pile up until its end.
+    if (connection.isAmidReply || connection.endsAfterReply) return;
+    this.#push(client, own ?? invalidationText(null, true));
+  }
 
   note({ event, connection, key }: KeyNote): void {
     const by = connection === 0 ? undefined : this.#options.clientOf(this.#options.connection(connection));
@@ -171,7 +183,7 @@ export class Tracking implements NoteReader {
     for (const id of this.#table.take(key)) {
       const client = this.#clients.get(id);
       if (client?.tracking === undefined || client.tracking.broadcast) continue;
-      if (client !== by || !client.tracking.noLoop) this.notify(client, [key]);
+      if (client !== by || !client.tracking.noLoop) this.notify(client, [key], client === by);
     }
   }
 
@@ -181,22 +193,22 @@ export class Tracking implements NoteReader {
     this.#scheduled = true;
     queueMicrotask(() => {
       this.#scheduled = false;
-      this.#prefixes.flush((client, keys) => this.notify(client, keys));
+      this.#prefixes.flush((client, keys, isOwn) => this.notify(client, keys, isOwn));
     });
   }
 
-  /** Invalidates all keys for every client. */
+  /** Invalidates all keys for every client. Any of them may be the cause. */
   invalidateAll(): void {
     this.#table.clear();
-    for (const client of this.#clients.values()) this.notify(client, null);
+    for (const client of this.#clients.values()) this.notify(client, null, true);
   }
 
-  /** Tells a tracking client to drop these keys, or all for null. */
-  notify(client: Client, keys: Keys): void {
+  /** Tells a tracking client to drop these keys, or all for null. With `isOwn`, it may have changed them itself. */
+  notify(client: Client, keys: Keys, isOwn = false): void {
     const state = client.tracking as TrackingState;
     const behind = client.connection.answering;
     if (state.redirect !== 0) this.#sendToRedirect(client, state, keys);
-    else if (behind !== undefined) this.#queues.get(client)?.add(invalidationText(keys, true), behind);
+    else if (behind !== undefined) this.#queues.get(client)?.add(invalidationText(keys, true), behind, isOwn);
     else this.#sendToSelf(client, keys);
   }
 

@@ -53,6 +53,8 @@ export function quickExec(server: TransactionParts, connection: Connection): boo
   if (!staysHere(server, client, queue)) return false;
   const log = server.replication();
   const hasLog = log !== undefined;
+  // Behind a transaction that must wait, the next ones would come between its reply and its invalidations.
+  if (!hasLog && client.tracking !== undefined) return false;
   // Reads keep their place behind the connection's writes by going along with them.
   const goesAlong = connection.isInLog && log?.lane.takesReads(connection);
   if (hasLog && (!(queue.has(COMMAND_WRITE) || goesAlong) || server.blocking.mayBeWokenBy(queue, connection)))

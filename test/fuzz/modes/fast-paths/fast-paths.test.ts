@@ -43,10 +43,13 @@ class Recorder {
   }
 }
 
-/** An invalidation follows all replies that its client has in flight. With a log or rings, their number depends on timing. */
+/**
+ * An invalidation follows all replies that its client has in flight, and is repeated among them if the client has caused
+ * it. With a log or rings, their number depends on timing.
+ */
 function withInvalidationsLast(text: string): string {
   const pattern = />2 \$10 invalidate \*1 \$\d+ \S+ /g;
-  return text.replace(pattern, '') + (text.match(pattern) ?? []).sort().join('');
+  return text.replace(pattern, '') + [...new Set(text.match(pattern))].sort().join('');
 }
 
 async function open(isCluster: boolean, options: Options) {
