@@ -47,6 +47,7 @@ export class PaxosRun {
   /** Call once the faults have ended. */
   finish(): PaxosOutcome {
     const clients = this.#clients;
+    this.#await('the Raft group leaves its joint configuration', () => this.#leaveJoint());
     this.#await('the acceptors follow the Raft group', () => this.#isSettled && clients.running === 0);
     for (const host of this.#members) {
       this.#unread = KEYS.length;
@@ -97,6 +98,19 @@ export class PaxosRun {
       members.length === configuration.members.length &&
       String(voters) === String(this.#cluster.leader?.node?.status.membership.voters.toSorted())
     );
+  }
+
+  /**
+   * Returns whether the leader is in no joint configuration. The nemesis may have begun one that lasts until it is ended
+   * by hand, which no server does. Its leader may be an outgoing voter without a seat, which cannot move the registers.
+   */
+  #leaveJoint(): boolean {
+    const { leader } = this.#cluster;
+    const membership = leader?.node?.status.membership;
+    if (membership === undefined) return false;
+    if (membership.outgoing.length === 0) return true;
+    if (!membership.autoLeave) leader?.run((node) => node.leaveJoint());
+    return false;
   }
 
   #readAtLast(host: PaxosHost, key: string): void {
