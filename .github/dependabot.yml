@@ -7,11 +7,11 @@ updates:
     # The bundled libraries, as in dist/lib/sbom.cdx.json; a test compares the lists. The other dependencies reach no
     # user, and some are old on purpose, to test old clients.
     allow:
-      - dependency-name: '@assemblyscript/loader'
-      - dependency-name: '@asteasolutions/zod-to-openapi'
-      - dependency-name: '@colors/colors'
-      - dependency-name: '@hono/zod-openapi'
-      - dependency-name: '@hono/zod-validator'
+      - dependency-name: "@assemblyscript/loader"
+      - dependency-name: "@asteasolutions/zod-to-openapi"
+      - dependency-name: "@colors/colors"
+      - dependency-name: "@hono/zod-openapi"
+      - dependency-name: "@hono/zod-validator"
       - dependency-name: ansi-regex
       - dependency-name: assemblyscript
       - dependency-name: base64-js

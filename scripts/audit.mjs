@@ -5,7 +5,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import spawn from 'cross-spawn';
+import { spawnSync } from 'cross-spawn';
 
 const { components } = JSON.parse(readFileSync(new URL('../dist/lib/sbom.cdx.json', import.meta.url), 'utf8'));
 const dependencies = {};
@@ -22,7 +22,7 @@ try {
   writeFileSync(join(folder, 'package.json'), JSON.stringify({ dependencies }));
   writeFileSync(join(folder, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages }));
   console.log(`Auditing ${components.length} bundled libraries.`);
-  process.exitCode = spawn.sync('npm', ['audit', '--prefix', folder], { stdio: 'inherit' }).status ?? 1;
+  process.exitCode = spawnSync('npm', ['audit', '--prefix', folder], { stdio: 'inherit' }).status ?? 1;
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

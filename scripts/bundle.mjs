@@ -30,6 +30,7 @@ const OPTIONS = {
   absWorkingDir: ROOT,
   bundle: true,
   platform: 'node',
+  // The package requires Node.js 26, but programs of earlier releases run it on 20.19 and later, and must go on working.
   target: 'node20',
   minifySyntax: true,
   legalComments: 'none',

@@ -32,7 +32,7 @@ function compile() {
 }
 
 function cruise() {
-  const cruiser = join(ROOT, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
+  const cruiser = join(ROOT, 'node_modules/dependency-cruiser/bin/dependency-cruiser.mjs');
   const args = [cruiser, '--config', join(ROOT, '.dependency-cruiser.cjs')];
   let output;
   try {

@@ -21,7 +21,7 @@ export async function putToEtcd({ port, clients, connections, seconds, warmup }:
   const from = performance.now() + warmup * 1000;
   const until = from + seconds * 1000;
   const client = async (session: ClientHttp2Session) => {
-    for (let began = performance.now(); began < until; ) {
+    for (let began = performance.now(); began < until;) {
       const key = Buffer.from(`key:${Math.floor(Math.random() * KEYS)}`);
       await unaryCall(session, '/etcdserverpb.KV/Put', Buffer.concat([bytesField(1, key), bytesField(2, VALUE)]));
       const now = performance.now();

@@ -22,7 +22,7 @@ export class GetReplies {
 
   /** Returns false if the bytes are not GET replies. */
   take(bytes: Uint8Array, length: number): boolean {
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       if (this.#rest > 0) {
         const some = Math.min(this.#rest, length - at);
         at += some;

@@ -24,7 +24,7 @@ export async function measureDelete({ options, metrics }: Context): Promise<void
         await longestSteps();
         if ((await client.integer('DEL', key)) !== expected) throw new Error(`DEL ${key} did not return ${expected}`);
         const most = { acceptor: 0, shard: 0 };
-        for (const until = performance.now() + GIVE_UP_MS; performance.now() < until; ) {
+        for (const until = performance.now() + GIVE_UP_MS; performance.now() < until;) {
           await sleep(options.smoke ? 20 : WATCH_MS);
           const [acceptor = 0, shard = 0] = await longestSteps();
           const pending = await infoNumber(server, 'memory', 'lazyfree_pending_objects');

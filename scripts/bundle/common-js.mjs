@@ -5,7 +5,7 @@
 import { init, parse } from 'es-module-lexer';
 import { requireOf } from './unsandboxed.mjs';
 
-await init;
+await init();
 
 const START_OWN_TIME = 'init_own_time';
 
@@ -22,17 +22,19 @@ export function toCommonJs(source) {
     pieces.push(source.slice(from, start), text);
     from = end;
   };
-  for (const { ss, se, s, d, n } of imports) {
-    if (d === -1) replace(ss, se, statementOf(source.slice(ss, s), n));
-    else replace(ss, se, `Promise.resolve().then(() => ${loadOf(n)})`);
+  for (const { type, importStart, importEnd, start, specifier } of imports) {
+    if (type === 'static') replace(importStart, importEnd, statementOf(source.slice(importStart, start), specifier));
+    else replace(importStart, importEnd, `Promise.resolve().then(() => ${loadOf(specifier)})`);
   }
   const end = exports.length === 0 ? source.length : source.lastIndexOf('export {');
-  const names = exports.map(({ n, ln }) => `  ${n}: ${ln}`);
+  // The lexer does not give the local name of an export that has been imported.
+  const aliases = new Map([...source.slice(end).matchAll(/([\w$]+) as ([\w$]+)/g)].map(([, own, name]) => [name, own]));
+  const names = exports.map(({ name }) => `  ${name}: ${aliases.get(name) ?? name}`);
   // esbuild runs an injected module at its first use, but CommonJS exports the values that its variables have here.
-  const start = exports.some(({ n }) => n === START_OWN_TIME) ? `${START_OWN_TIME}();\n` : '';
+  const start = exports.some(({ name }) => name === START_OWN_TIME) ? `${START_OWN_TIME}();\n` : '';
   pieces.push(source.slice(from, end), start, `module.exports = {\n${names.join(',\n')}\n};\n`);
   // Node detects a CommonJS module's named exports by this pattern.
-  const named = exports.map(({ n }) => n).filter((name) => name !== 'default');
+  const named = exports.map(({ name }) => name).filter((name) => name !== 'default');
   if (named.length > 0) pieces.push(`0 && (module.exports = { ${named.join(', ')} });\n`);
   return `"use strict";\n${pieces.join('').replaceAll('REQUIRE_LATER(', 'require(')}`;
 }
@@ -47,6 +49,7 @@ function statementOf(beginning, name) {
   return parts.map((part) => `const ${part} = ${loadOf(name)}`).join(';\n');
 }
 
+/** A library may import `process` under that name, which then hides the global. */
 function loadOf(name) {
-  return name.startsWith('.') ? requireOf(name) : `process.getBuiltinModule(${JSON.stringify(name)})`;
+  return name.startsWith('.') ? requireOf(name) : `globalThis.process.getBuiltinModule(${JSON.stringify(name)})`;
 }

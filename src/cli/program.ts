@@ -9,7 +9,7 @@ import {
   OPTION_LIST,
   thisMachine,
 } from '../config/index.js';
-import { commanderText } from './commander-text.js';
+import { commanderText } from './shared/commander-text.js';
 
 /** Cached: detection reads cgroup files, and there are hundreds of options. */
 const MACHINE = thisMachine();

@@ -190,7 +190,7 @@ export class DiskPort {
     const { shared } = this;
     const first = shared.readArea(this.#shard) + READ_BYTES_MAX;
     let start = first;
-    for (let left = taken; left !== 0; ) {
+    for (let left = taken; left !== 0;) {
       const slot = slotOf(this.#shard, lowestSlot(left));
       const other = shared.number(slot + SLOT_ADDRESS);
       const end = other + spanOf(shared.number(slot + SLOT_POSITION), shared.number(slot + SLOT_BYTES));
@@ -224,7 +224,7 @@ export class DiskPort {
     if (((shared.word(this.#own + USED) | shared.word(this.#own + STUCK)) & SYNC_BIT) !== 0) return DISK_REFUSED;
     if (this.#ask(SYNC_SLOT, position, bytes, shared.readArea(this.#shard)) < 0) return DISK_REFUSED;
     // The disk thread ends the read at its timeout. This bound is for a thread that has failed.
-    for (let waits = (2 * shared.word(TIMEOUT_MS)) / WAIT_MS + 2; waits > 0; ) {
+    for (let waits = (2 * shared.word(TIMEOUT_MS)) / WAIT_MS + 2; waits > 0;) {
       const slots = shared.word(finished);
       if ((slots & SYNC_BIT) !== 0) return SYNC_SLOT;
       if (Atomics.wait(shared.words, finished, slots, WAIT_MS) === 'timed-out') waits--;

@@ -21,7 +21,7 @@ export async function linger(
   const { config, cluster, groups, log } = server;
   const { shutdownDelay, shutdownTimeout } = config.current;
   const waitWhile = async (holds: () => boolean, ms: number): Promise<void> => {
-    for (const until = monotonic() + ms; holds() && !isCut() && monotonic() < until; ) await after(POLL_MS);
+    for (const until = monotonic() + ms; holds() && !isCut() && monotonic() < until;) await after(POLL_MS);
   };
   await waitWhile(() => true, shutdownDelay * 1000);
   const began = monotonic();

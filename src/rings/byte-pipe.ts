@@ -74,7 +74,7 @@ export class BytePipe {
 
   /** Blocks until all is written. `check` is called meanwhile, and may throw. */
   writeAll(source: Uint8Array, check: () => void): void {
-    for (let at = 0; at < source.length; ) {
+    for (let at = 0; at < source.length;) {
       const read = Atomics.load(this.#words, READ);
       this.#state();
       const count = this.write(source.subarray(at));

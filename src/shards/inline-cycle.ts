@@ -49,7 +49,7 @@ export interface InlineCycleOptions {
 /** Rejects if the engine fails, like the task of a thread. While it sleeps, it does not keep the process alive. */
 export async function runInline(options: InlineCycleOptions): Promise<void> {
   const { cycle, bell, elapsed, onRound, shouldLeave, isAbandoned } = options;
-  for (let pauseMs = 0; ; ) {
+  for (let pauseMs = 0; ;) {
     // This comes first, because the caller may still have the shard's lock.
     await pause(bell, pauseMs);
     if (isAbandoned()) return;

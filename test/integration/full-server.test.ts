@@ -107,7 +107,7 @@ describe.each([
   const evictedBytes = async () => Number(/evicted_keys:(\d+)/.exec(await redis.info('stats'))?.[1]) * BALLAST.length;
 
   async function fill(): Promise<void> {
-    for (const before = await evictedBytes(); (await evictedBytes()) === before; ) {
+    for (const before = await evictedBytes(); (await evictedBytes()) === before;) {
       const writes = range(BALLAST_AT_ONCE).map(() => ['set', `b${ballast++}`, BALLAST, 'EX', 9999]);
       if ((await redis.pipeline(writes).exec())?.some(([error]) => error !== null)) return;
     }

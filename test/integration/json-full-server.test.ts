@@ -59,7 +59,7 @@ it.each(MODES)('%j', { timeout: 120_000 }, async (options) => {
   };
   /** Fills the server first. The command may evict twice what its key gains. */
   const callWhenFull = async (line: string) => {
-    for (const start = await evicted(); (await addBallast(50)) && (await evicted()) === start; );
+    for (const start = await evicted(); (await addBallast(50)) && (await evicted()) === start;);
     const [before, size] = [await evicted(), await sizeOf(line)];
     // Writes that arrive while the reply is being sent must not evict for it either.
     const [reply] = await Promise.all([call(line), addBallast(10)]);

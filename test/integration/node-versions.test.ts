@@ -1,5 +1,5 @@
 /**
- * Smoke test on each supported Node.js version: every protocol, the log and the load generator. It targets differences
+ * Smoke test on each Node.js version that a release has supported: every protocol, the log and the load generator. It targets differences
  * between versions, mainly in sockets; behavior is tested elsewhere.
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';

@@ -35,7 +35,7 @@ function makeSteps(random: Random, count: number, receivers: number): Step[] {
 
 /** Sends randomly sized chunks, with occasional pauses. */
 async function sendCut(client: RawClient, random: Random, bytes: Buffer): Promise<void> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + 1 + random.below(random.below(3) === 0 ? 60 : 8000);
     client.send(bytes.subarray(at, end));
     at = end;

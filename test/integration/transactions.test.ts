@@ -37,7 +37,7 @@ describe.each([
   it('loses no update among watching and blind writers', async () => {
     const watching = async (): Promise<void> => {
       const client = await open();
-      for (let done = 0; done < 15; ) {
+      for (let done = 0; done < 15;) {
         await client.call('WATCH', 'n');
         if ((await exec(client, [['SET', 'n', Number(await client.call('GET', 'n')) + 1]])) !== null) done++;
       }
@@ -54,7 +54,7 @@ describe.each([
     const round = ACCOUNTS.map((key) => `INCR ${key}`);
     const replies = exec(long, Array<string[]>(3000).fill(round).flat());
     short.send(Buffer.concat(Array<Buffer>(500).fill(transaction(round))));
-    for (let seen: unknown[] = []; seen[0] !== '3500'; ) {
+    for (let seen: unknown[] = []; seen[0] !== '3500';) {
       seen = (await reader.call('MGET', ...ACCOUNTS)) as unknown[];
       expect(new Set(seen).size).toBe(1);
     }

@@ -1,5 +1,5 @@
 /** Arbitrary Unicode text. Replaces fast-check's `unit: 'binary'`, which takes three seconds to initialize. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const UNIT = fc
   .oneof(

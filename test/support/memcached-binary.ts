@@ -23,7 +23,7 @@ export function binary(opcode: number, request: BinaryRequest = {}): Buffer {
 /** Formats each reply as text: opcode, status, opaque, extras, key, value. CAS ids are omitted. */
 export function binaryReplies(bytes: Buffer): string[] {
   const replies: string[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const size = 24 + bytes.readUInt32BE(at + 8);
     const [keyBytes, extras] = [bytes.readUInt16BE(at + 2), bytes[at + 4] as number];
     const body = bytes.subarray(at + 24, at + size);

@@ -71,7 +71,7 @@ function endOfElements(buffer: Buffer, at: number, count: number): number {
 /** The elements of a flat array, each as the bytes of its reply. */
 export function elementsOf(reply: Buffer): Buffer[] {
   const elements: Buffer[] = [];
-  for (let at = reply.indexOf('\r\n') + 2; at < reply.length; ) {
+  for (let at = reply.indexOf('\r\n') + 2; at < reply.length;) {
     const end = endOfReply(reply, at);
     if (end < 0) throw new Error('the reply is cut off');
     elements.push(reply.subarray(at, end));

@@ -87,7 +87,7 @@ export function checkSerializable(history: readonly Unit[], values: ReadonlyMap<
       path.set(unit, (later.get(unit) ?? new Set()).values());
       stack.push(unit);
     };
-    for (enter(start); stack.length !== 0; ) {
+    for (enter(start); stack.length !== 0;) {
       const unit = stack.at(-1) as Unit;
       const next = (path.get(unit) as Iterator<Unit>).next();
       if (next.done !== true) enter(next.value);

@@ -1,7 +1,7 @@
 /** Runs before each test file. */
 import { Socket } from 'node:net';
 import { isProxy } from 'node:util/types';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import './debug.cjs';
 import './evidence.js';
 import { SEED } from './seed.js';

@@ -79,7 +79,7 @@ export class SnapshotReader {
     }
     const engine = this.#stack.shards[shard] as Engine;
     const { buffer } = engine.memory;
-    for (let at = chunk.from; at < chunk.end; ) {
+    for (let at = chunk.from; at < chunk.end;) {
       const record = new DataView(buffer, at);
       const end = at + record.getUint32(SNAPSHOT_SIZE, true);
       const isCompressed = (record.getUint8(SNAPSHOT_FLAGS) & SNAPSHOT_COMPRESSED) !== 0;

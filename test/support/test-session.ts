@@ -77,7 +77,7 @@ export class TestSession extends Session {
       },
     };
     const [source, start, end] = framesOf(requests);
-    for (let at = start; at < end; ) at = this.runFrames(source, at, end, sink);
+    for (let at = start; at < end;) at = this.runFrames(source, at, end, sink);
     return Buffer.concat(pieces);
   }
 }

@@ -46,7 +46,7 @@ export class TextClient {
 /** Returns the end of the first `count` replies, or -1 if they are incomplete. */
 function endOf(text: string, count: number): number {
   let at = 0;
-  for (let replies = 0; replies < count; ) {
+  for (let replies = 0; replies < count;) {
     const lineEnd = text.indexOf('\r\n', at);
     if (lineEnd < 0) return -1;
     const value = /^(VALUE \S+ \d+|VA) (\d+)/.exec(text.slice(at, lineEnd));

@@ -91,7 +91,7 @@ function drain(side: Side, onRecord: OnRecord): boolean {
   for (let start = side.in.next(); start >= 0; start = side.in.next()) {
     any = true;
     const { end } = side.in;
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const size = words[at >> 2] as number;
       if ((size & RING_PAD) === 0) onRecord(side, at, size);
       at += size & ~RING_PAD;

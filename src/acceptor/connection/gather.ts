@@ -105,7 +105,7 @@ export class Gatherer {
     let entry = this.#list >> 2;
     let next = this.#next;
     let lists = 0;
-    for (let i = 0; i < parts.length; ) {
+    for (let i = 0; i < parts.length;) {
       const first = parts[i] as Part;
       let count = 1;
       while (parts[i + count]?.shard === first.shard) count++;
@@ -185,7 +185,7 @@ function withoutRefusedArrays(replies: readonly (Buffer | Reference)[][]): (Buff
   const startOf = ([first]: readonly (Buffer | Reference)[]): string =>
     Buffer.isBuffer(first) ? first.toString('latin1', 0, HEADER_MAX) : '';
   const kept: (Buffer | Reference)[][] = [];
-  for (let i = 0; i < replies.length; ) {
+  for (let i = 0; i < replies.length;) {
     const reply = replies[i++] as (Buffer | Reference)[];
     const length = reply.length === 1 ? Number(/^\*(\d+)\r\n$/.exec(startOf(reply))?.[1] ?? 0) : 0;
     const elements = replies.slice(i, i + length);
@@ -203,7 +203,7 @@ function fragmentsOf(part: Part): Fragment[] {
   const view = new DataView(part.from.buffer, part.from.byteOffset);
   const pieces: Fragment[] = [];
   let reference = 0;
-  for (let at = part.start; at < part.end; ) {
+  for (let at = part.start; at < part.end;) {
     const bytes = view.getUint32(at + GATHER_BYTES, true);
     const content: (Buffer | Reference)[] = [];
     let from = at + GATHER_HEADER;

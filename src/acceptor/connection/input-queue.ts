@@ -76,7 +76,7 @@ export class InputQueue {
 
   /** Appends a copy of the range. */
   push(from: Uint8Array, start: number, end: number): void {
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const used = this.#bytes % CHUNK_BYTES;
       if (used === 0) {
         this.#last = this.#newChunk();

@@ -49,7 +49,7 @@ export class LongText {
       this.#pieces.push(copyOf(bytes, 0, bytes.byteLength));
       return;
     }
-    for (let at = 0; at < bytes.byteLength; ) {
+    for (let at = 0; at < bytes.byteLength;) {
       if (this.#block === 0 && !this.#begin()) {
         this.#pieces.push(Buffer.from(bytes.subarray(at)));
         return;

@@ -53,7 +53,7 @@ export class MessageRun {
   each(found: (text: number, payload: number, end: number) => void): void {
     const { bytes, end } = this;
     const toLength = this.channelAt + this.channelBytes + 3 - this.start;
-    for (let text = this.start; text < end; ) {
+    for (let text = this.start; text < end;) {
       let length = 0;
       let at = text + toLength;
       for (; bytes[at] !== 0x0d; at++) length = length * 10 + (bytes[at] as number) - 0x30;

@@ -127,7 +127,7 @@ export class DatabaseLimits {
 
 /** Max-min fairness: the size to which the larger of `sizes` must be cut, so that they add up to `room`. */
 function fairShare(sizes: Float64Array, room: number): number {
-  for (let share = room / sizes.length; ; ) {
+  for (let share = room / sizes.length; ;) {
     let left = room;
     let larger = 0;
     for (const size of sizes) {

@@ -42,7 +42,7 @@ export class DirectLane {
     const { unsigned } = this.#port.engine;
     const last = DIRECT_IN + length;
     const before = unsigned[this.#counted] as number;
-    for (let at = DIRECT_IN; at < last; ) at = this.#run(at, last, nowMs, deliver, onFailure);
+    for (let at = DIRECT_IN; at < last;) at = this.#run(at, last, nowMs, deliver, onFailure);
     this.commands += ((unsigned[this.#counted] as number) - before) >>> 0;
   }
 

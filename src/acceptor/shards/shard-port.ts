@@ -206,7 +206,7 @@ export class ShardPort implements ShardView {
   /** Delivers the reply records between `start` and `end`. */
   deliverAll(start: number, end: number, deliver: Deliver): void {
     const { words } = this.engine;
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const size = words[(at + REPLY_SIZE) >> 2] as number;
       if ((size & RING_PAD) === 0) deliver(this, at);
       at += size & ~RING_PAD;

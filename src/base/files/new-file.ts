@@ -50,7 +50,7 @@ export class NewFile {
   /** Appends, or overwrites at `position`. */
   write(bytes: Uint8Array, position?: number): void {
     const fd = this.#fd as number;
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       at += writeSync(fd, bytes, at, bytes.length - at, position === undefined ? null : position + at);
     }
     this.#unsynced += bytes.length;

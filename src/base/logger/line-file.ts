@@ -34,7 +34,7 @@ export class LineFile {
   }
 
   #flush(timeoutMs: number): void {
-    for (let waited = 0; this.#waiting.length !== 0; ) {
+    for (let waited = 0; this.#waiting.length !== 0;) {
       try {
         this.#waiting = this.#waiting.subarray(writeSync(this.#fd, this.#waiting));
       } catch (error) {

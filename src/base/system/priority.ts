@@ -7,7 +7,7 @@ export function lowerPriority(niceness: number): void {
   if (process.platform !== 'linux') return;
   try {
     const wanted = getPriority() + niceness;
-    setPriority(wanted < PRIORITY_LOW ? wanted : PRIORITY_LOW);
+    setPriority(Math.min(wanted, PRIORITY_LOW));
   } catch {
     // A sandbox may forbid it.
   }

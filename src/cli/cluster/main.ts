@@ -4,10 +4,10 @@
  */
 
 import { Command, CommanderError } from 'commander';
-import { commanderText } from '../commander-text.js';
 import { addServerOptions } from '../connection-options.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
 import { readDuration } from '../load/plan/quantity.js';
+import { commanderText } from '../shared/commander-text.js';
 import { UsageError } from '../shared/usage-error.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { addressOf, type Passwords } from '../transfer/address.js';

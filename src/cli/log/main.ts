@@ -6,8 +6,8 @@
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
 import { ENTRY_COMMANDS, ENTRY_MEMBERSHIP, type Entry } from '../../consensus/raft/entry.js';
 import { readEntryHead } from '../../rings/messages/log-entry.js';
-import { commanderText } from '../commander-text.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
+import { commanderText } from '../shared/commander-text.js';
 import { type EntryRequests, requestsOf } from './requests.js';
 import { StoppedLog } from './stopped-log.js';
 

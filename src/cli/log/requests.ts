@@ -119,7 +119,7 @@ function ofWrites(data: Buffer): EntryRequests {
 function writesIn(data: Buffer, from: number, to: number): Write[] {
   const segments = { bytes: data, view: new DataView(data.buffer, data.byteOffset, data.length) };
   const writes: Write[] = [];
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const { database, start, end } = segmentAt(segments, at);
     for (at = start; at < end; at += data.readUInt32LE(at + FRAME_SIZE))
       if (isWrite(data, at)) writes.push({ frame: at, line: lineOfFrame(data, at, database) });

@@ -81,7 +81,7 @@ export class StoppedLog {
   }
 
   *entries(from: number, to = this.lastIndex): Generator<Entry> {
-    for (let next = from; next <= to; ) {
+    for (let next = from; next <= to;) {
       const entries = this.#store.entries(next, to, READ_BYTES);
       yield* entries;
       next += entries.length;
@@ -103,7 +103,7 @@ export class StoppedLog {
     const name = segmentName(sequence);
     const backup = this.#backUp(name, index);
     copyDurably(disk.pathOf(name), disk.pathOf(SPARE_NAME), (fd) => {
-      for (let at = 0; at < record.length; ) at += writeSync(fd, record, at, record.length - at, offset + at);
+      for (let at = 0; at < record.length;) at += writeSync(fd, record, at, record.length - at, offset + at);
     });
     disk.rename(SPARE_NAME, name);
     disk.syncDirectory();

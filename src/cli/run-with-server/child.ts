@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
-import spawn from 'cross-spawn';
+import { spawn } from 'cross-spawn';
 
 /** A terminal sends these to the command too. Many programs skip their clean-up when they get a second one. */
 const KEYBOARD_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGQUIT'];

@@ -148,7 +148,7 @@ export class PrimaryLink {
   }
 
   async *#exactly(length: number): AsyncGenerator<Buffer> {
-    for (let left = length; left > 0; ) {
+    for (let left = length; left > 0;) {
       const bytes = await this.read();
       if (bytes.length > left) this.#unread(bytes.subarray(left));
       yield bytes.subarray(0, left);

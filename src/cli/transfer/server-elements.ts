@@ -84,7 +84,7 @@ export class ServerElements {
 function pageOf(head: KeyHead, reply: Reply): Page {
   const [next, words] = (orNull(reply) as [Buffer, Buffer[]] | null) ?? ['0', []];
   const elements: Element[] = [];
-  for (let i = 0; i < words.length; ) {
+  for (let i = 0; i < words.length;) {
     const name = words[i++] as Buffer;
     const value = head.type === 'set' ? NO_VALUE : (words[i++] as Buffer);
     if (head.type === 'zset') elements.push(scoredElement(name, Number(String(value).replace('inf', 'Infinity'))));

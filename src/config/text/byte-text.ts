@@ -15,7 +15,7 @@ export function textOfBytes(bytes: Uint8Array): string {
   if (isUtf8(buffer)) return buffer.toString();
   const units = new Uint16Array(bytes.length);
   let count = 0;
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = characterAt(bytes, at);
     if (length === 0) {
       units[count++] = ESCAPED + (bytes[at++] as number);

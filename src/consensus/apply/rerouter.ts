@@ -83,7 +83,7 @@ export class Rerouter {
   /** Queues the frames routed so far, for all shards at once. */
   #deliver(mark: Mark): void {
     const { exports, bytes, unsigned } = this.#engine;
-    for (let parcel = exports.takeParcels(this.#address) >>> 0; parcel !== 0; ) {
+    for (let parcel = exports.takeParcels(this.#address) >>> 0; parcel !== 0;) {
       const shard = this.#shards[unsigned[(parcel + PARCEL_SHARD) >>> 2] as number] as Shard;
       shard.mark(mark);
       shard.push(bytes, parcel + PARCEL_HEADER, unsigned[(parcel + PARCEL_END) >>> 2] as number, true);

@@ -183,7 +183,7 @@ export class ShardCommits {
 
   #pushEach(data: Uint8Array, start: number, end: number, isSilent: boolean, isImmutable: boolean): void {
     const view = new DataView(data.buffer, data.byteOffset, data.byteLength);
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const size = view.getUint32(at + BATCH_SIZE, true);
       if (size <= IN_RING_MAX) this.push(data, at, at + size, isSilent);
       else this.#pushRemote(data, at, size, isSilent, isImmutable);

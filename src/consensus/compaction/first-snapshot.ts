@@ -88,7 +88,7 @@ export function forgetEnds(snapshotDisk: Disk): void {
 /** Whether the log has only housekeeping entries, such as genesis and ticks: no writes or membership changes. */
 function isUnwritten(log: DiskLog): boolean {
   if (log.firstIndex !== 1) return false;
-  for (let next = 1; next <= log.lastIndex; ) {
+  for (let next = 1; next <= log.lastIndex;) {
     const entries = log.entries(next, log.lastIndex, READ_BYTES);
     for (const { kind, data } of entries) {
       if (kind !== ENTRY_EMPTY && (kind !== ENTRY_COMMANDS || mayWrite(readEntryHead(data)))) return false;

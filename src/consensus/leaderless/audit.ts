@@ -40,7 +40,7 @@ export class Audit {
   /** The keys of another node's page that differ here. Throws a RangeError if the bytes are no page. */
   differences(page: Uint8Array): string[] {
     const keys: string[] = [];
-    for (const reader = new Reader(page); !reader.isDone; ) {
+    for (const reader = new Reader(page); !reader.isDone;) {
       const [key, accepted, checksum] = [reader.text(), reader.number(), reader.number()];
       const bytes = this.#store.get(key);
       const own = bytes && readRegister(bytes);

@@ -45,7 +45,7 @@ export class EntryIndex {
   term(index: number): number {
     if (index < this.firstIndex - 1 || index > this.#lastIndex) return -1;
     let low = 0;
-    for (let high = this.#terms.length - 1; low < high; ) {
+    for (let high = this.#terms.length - 1; low < high;) {
       const middle = (low + high + 1) >> 1;
       if ((this.#terms[middle] as TermRun).from <= index) low = middle;
       else high = middle - 1;

@@ -162,7 +162,7 @@ const NOTHING = 'the disk has written nothing';
 
 /** Writes the first `length` bytes at offset `at`, or throws. */
 export function writeNow(descriptor: number, bytes: Uint8Array, length: number, at: number): void {
-  for (let from = 0; from < length; ) {
+  for (let from = 0; from < length;) {
     const written = writeSync(descriptor, bytes, from, length - from, at + from);
     if (written === 0) throw new Error(NOTHING);
     from += written;

@@ -152,7 +152,7 @@ export function looksTorn(bytes: Buffer, at: number, salt: number): boolean {
   if (end > bytes.length || bytes[end - 1] === 0) return true;
   // No checksums: no record was written here.
   if (isZero(bytes, at, at + CHECKSUM_BYTES)) return true;
-  for (let from = at; from < end; ) {
+  for (let from = at; from < end;) {
     const to = Math.min(end, (Math.floor(from / SECTOR_BYTES) + 1) * SECTOR_BYTES);
     if (isZero(bytes, from, to)) return true;
     from = to;

@@ -63,7 +63,7 @@ export class Store {
       throw new RangeError(`entries ${from} to ${to} of ${firstIndex} to ${lastIndex}`);
     const entries: Entry[] = [];
     let bytes = 0;
-    for (let next = from; next <= to; ) {
+    for (let next = from; next <= to;) {
       const some = next >= this.cache.firstIndex ? [this.cache.get(next)] : this.#read(next, to);
       for (const entry of some) {
         bytes += entry.data.length;

@@ -138,7 +138,7 @@ export class PaxosNode<Command, Reply> {
 
   work(): void {
     const { post, acceptor, seat } = this.#shared;
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       acceptor.work();
       this.#coordinator.work();
       this.#catchUp.work();

@@ -55,7 +55,7 @@ export class FrameReader {
 
   /** Takes the first `length` bytes. Throws Malformed or OtherVersion, after which the reader is unusable. */
   take(chunk: Uint8Array, length: number = chunk.length): void {
-    for (let at = 0; at < length; ) {
+    for (let at = 0; at < length;) {
       if (this.#body !== undefined) at = this.#takeBody(this.#body, chunk, at, length);
       else if (this.#hasPreamble) at = this.#takeHead(chunk, at, length);
       else at = this.#takePreamble(chunk, at, length);

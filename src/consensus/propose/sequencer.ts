@@ -153,7 +153,7 @@ export class Sequencer {
 
   #appendRun({ entries, needsApplied }: RunDone): void {
     const group: Uint8Array[] = [];
-    for (let used = 0; used < entries.length; ) {
+    for (let used = 0; used < entries.length;) {
       const { from, data } = this.#queue[group.length] as Proposal;
       if (!this.#parts.admits(from, data)) break;
       group.push(hasScripts(data) ? (entries[used++] as Uint8Array) : data);
@@ -197,7 +197,7 @@ export class Sequencer {
     for (const { kind, index, data } of unapplied) if (kind === ENTRY_COMMANDS) plan.add(index, data);
     const timeMs = Math.max(proposer.reserveTime(), plan.timeMs);
     const bytesMax = plan.bytes + RUN_BYTES;
-    for (let count = 0; count < this.#queue.length && plan.bytes < bytesMax; ) {
+    for (let count = 0; count < this.#queue.length && plan.bytes < bytesMax;) {
       const { data } = this.#queue[count] as Proposal;
       if (count !== 0 && data.length > RUN_BYTES) break;
       stampEntry(data, timeMs, proposer.aheadMs);

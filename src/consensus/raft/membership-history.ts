@@ -21,7 +21,7 @@ export class MembershipHistory {
   constructor(view: LogView) {
     const { index, membership } = view.snapshot;
     this.#versions = [{ index, membership }];
-    for (let from = index + 1; from <= view.lastIndex; ) {
+    for (let from = index + 1; from <= view.lastIndex;) {
       const entries = view.entries(from, view.lastIndex, SCAN_BYTES);
       this.note(entries);
       from += entries.length;

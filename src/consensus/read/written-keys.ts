@@ -55,7 +55,7 @@ export class WrittenKeys {
   }
 
   #sections(view: DataView): boolean {
-    for (let at = ENTRY_HEADER; at < view.byteLength; ) {
+    for (let at = ENTRY_HEADER; at < view.byteLength;) {
       const end = at + SECTION_HEADER + view.getUint32(at + SECTION_BYTES, true);
       for (at += SECTION_HEADER; at < end; at += view.getUint32(at + BATCH_SIZE, true))
         if (!this.#frames(view, at + BATCH_HEADER, end, view.getUint16(at + BATCH_FRAMES, true))) return false;
@@ -73,7 +73,7 @@ export class WrittenKeys {
   }
 
   #units(view: DataView): boolean {
-    for (let at = ENTRY_HEADER; at < view.byteLength; ) {
+    for (let at = ENTRY_HEADER; at < view.byteLength;) {
       const tag = view.getUint32(at, true);
       const types = FIELDS[tag];
       if (types === undefined || tag === SCRIPT || tag === FUNCTION) return false;

@@ -40,12 +40,12 @@ function fixedFrame({ exports, unsigned }: Engine, frame: number, fixes: Uint32A
   let from = frame >>> 2;
   let to = copy >>> 2;
   const copyUntil = (offset: number): void => {
-    for (const end = (frame + offset) >>> 2; from < end; ) unsigned[to++] = unsigned[from++] as number;
+    for (const end = (frame + offset) >>> 2; from < end;) unsigned[to++] = unsigned[from++] as number;
   };
-  for (let at = 0; at < fixes.length; ) {
+  for (let at = 0; at < fixes.length;) {
     copyUntil(fixes[at++] as number);
     from += wordsOf(unsigned[from] as number);
-    for (const end = at + wordsOf(fixes[at] as number); at < end; ) unsigned[to++] = fixes[at++] as number;
+    for (const end = at + wordsOf(fixes[at] as number); at < end;) unsigned[to++] = fixes[at++] as number;
   }
   copyUntil(size);
   unsigned[(copy + FRAME_SIZE) >>> 2] = (to * 4 - copy + 7) & ~7;

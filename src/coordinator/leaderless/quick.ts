@@ -72,7 +72,7 @@ export class QuickLeaderless {
     const count = unsigned[(frame + FRAME_ARGC) >>> 2] as number;
     if (count > ARGS_AT_ONCE) return undefined;
     const args: string[] = [];
-    for (let at = frame + FRAME_HEADER; args.length < count; ) {
+    for (let at = frame + FRAME_HEADER; args.length < count;) {
       const length = unsigned[at >>> 2] as number;
       if ((length & ARG_EXTERNAL) !== 0 || at - frame > BYTES_MAX) return undefined;
       args.push(textAt(this.#bytes, at + 4, length));

@@ -44,7 +44,7 @@ export class SearchOptions implements QueryOptions {
   /** `args` follow the query. Throws a Failure. */
   constructor({ fields, on }: Definition, args: readonly ByteString[]) {
     this.#fields = fields;
-    for (const words = new Words(args); !words.isAtEnd; ) {
+    for (const words = new Words(args); !words.isAtEnd;) {
       const word = words.next('FT.SEARCH');
       const option = word.toUpperCase();
       if (ABSENT.includes(option)) throw absent(option);

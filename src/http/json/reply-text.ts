@@ -89,7 +89,7 @@ export class JsonText {
   /** Writes a long string in chunks. */
   *long(bytes: Buffer, encoding: ReplyEncoding): Steps<void> {
     this.add('"');
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       let end = Math.min(at + CHUNK, bytes.length);
       // Do not split a UTF-8 sequence.
       if (encoding !== 'base64') for (let i = 0; i < 3 && ((bytes[end] ?? 0) & 0xc0) === 0x80; i++) end--;

@@ -182,7 +182,7 @@ class Walk {
     const bytes = this.#bytes;
     const limit = start + CHUNK;
     let hasEscapes = false;
-    for (this.#at = start; this.#at < limit; ) {
+    for (this.#at = start; this.#at < limit;) {
       const byte = bytes[this.#at];
       if (byte === QUOTE) break;
       if (byte === undefined || byte < SPACE) throw this.#unexpected();
@@ -252,7 +252,7 @@ export function* walkJson(bytes: Buffer, visitor?: Visitor): Steps<{ readonly ha
 
 /** Whether the bytes are valid UTF-8. */
 export function* isText(bytes: Buffer): Steps<boolean> {
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     let end = Math.min(at + UTF8_CHUNK, bytes.length);
     if (end !== bytes.length) for (let i = 0; i < 3 && ((bytes[end] as number) & 0xc0) === 0x80; i++) end--;
     if (!isUtf8(bytes.subarray(at, end))) return false;

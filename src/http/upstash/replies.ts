@@ -73,7 +73,7 @@ function* writeOutcome(text: JsonText, reply: Reply, encoding: Encoding): Steps<
 function* writeValue(text: JsonText, reply: Reply, format: Format): Steps<void> {
   const isJson = format !== 'resp2';
   const open: { readonly items: readonly Reply[]; next: number }[] = [];
-  for (let value = reply; ; ) {
+  for (let value = reply; ;) {
     if (Array.isArray(value)) {
       text.add(isJson ? '[' : `*${value.length}\r\n`);
       open.push({ items: value, next: 0 });

@@ -61,7 +61,7 @@ export async function awaitReturn(clients: readonly KnownClient[], isBusy: () =>
     isLate = true;
   }, WAIT_MAX_MS);
   const hurried = new Set<KnownClient>();
-  for (let quiet = 0; quiet < QUIET_POLLS && !isLate; ) {
+  for (let quiet = 0; quiet < QUIET_POLLS && !isLate;) {
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));
     for (const client of clients) {
       if (!isPausing(client) || hurried.has(client)) continue;

@@ -213,7 +213,7 @@ export function eachBatch(
   end: number,
   visit: (at: number, size: number) => void,
 ): void {
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const size = readUint32(from, at + BATCH_SIZE);
     visit(at, size);
     at += size;

@@ -176,7 +176,7 @@ export interface Section {
 
 export function readSections(data: Uint8Array): Section[] {
   const sections: Section[] = [];
-  for (let at = ENTRY_HEADER; at < data.byteLength; ) {
+  for (let at = ENTRY_HEADER; at < data.byteLength;) {
     const start = at + SECTION_HEADER;
     const end = start + readUint32(data, at + SECTION_BYTES);
     sections.push({ shard: readUint32(data, at + SECTION_SHARD), start, end });

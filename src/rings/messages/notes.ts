@@ -65,7 +65,7 @@ export function readNotes(shared: Uint8Array): KeyNote[] {
   const payload = new Uint8Array(shared);
   const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
   const notes: KeyNote[] = [];
-  for (let at = 0; at < payload.byteLength; ) {
+  for (let at = 0; at < payload.byteLength;) {
     const bytes = view.getUint32(at + 8, true);
     const key = bytes === TOO_LONG ? undefined : payload.subarray(at + NOTE_HEADER, at + NOTE_HEADER + bytes);
     const note: KeyNote = {

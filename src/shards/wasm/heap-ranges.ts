@@ -7,7 +7,7 @@ import type { Engine } from './engine.js';
 export function* heapRanges({ exports, unsigned }: Engine): Generator<readonly [start: number, end: number]> {
   const top = HEAP / PAGE + (exports.heapPages() >>> 0);
   yield [PAGES + (HEAP / PAGE) * PAGE_ENTRY, PAGES + top * PAGE_ENTRY];
-  for (let page = HEAP / PAGE; page < top; ) {
+  for (let page = HEAP / PAGE; page < top;) {
     const word = unsigned[(PAGES + page * PAGE_ENTRY) >> 2] as number;
     const kind = word & KIND_MASK;
     const pages = kind === KIND_FREE || kind === KIND_RUN ? word >>> NUMBER_SHIFT : 1;

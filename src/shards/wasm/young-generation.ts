@@ -5,7 +5,7 @@
  * The main thread's size cannot be set once it runs, but the factor of growth can. That is a flag of the whole process,
  * so the threads share a count of the reasons for growth. In an embedded server there is none, and nothing is changed.
  */
-import type { NodeGCPerformanceDetail, PerformanceEntry } from 'node:perf_hooks';
+import type { PerformanceEntry } from 'node:perf_hooks';
 import { setFlagsFromString } from 'node:v8';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
 import { RUNTIME } from '../../base/system/runtime.js';
@@ -85,6 +85,6 @@ function add(words: Int32Array, change: number): void {
 
 /** Whether a larger young generation would have put this collection off. */
 function isForSpace(entry: PerformanceEntry): boolean {
-  const { kind, flags } = (entry as PerformanceEntry & { readonly detail: NodeGCPerformanceDetail }).detail;
+  const { kind, flags } = (entry as PerformanceEntry & { readonly detail: { kind: number; flags: number } }).detail;
   return kind === constants.NODE_PERFORMANCE_GC_MINOR && (flags & constants.NODE_PERFORMANCE_GC_FLAGS_FORCED) === 0;
 }

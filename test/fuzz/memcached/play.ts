@@ -23,7 +23,7 @@ export interface FramerOptions {
 
 function chunks(bytes: Buffer, random: Random): Buffer[] {
   const cut: Buffer[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const next = at + 1 + random.below(random.pick([3, 60, 70_000]));
     cut.push(bytes.subarray(at, next));
     at = next;

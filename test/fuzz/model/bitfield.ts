@@ -63,7 +63,7 @@ function upper(word: Buffer): string {
 function readOperations(args: readonly Buffer[]): Operation[] | Buffer {
   const operations: Operation[] = [];
   let overflow: Overflow = 'WRAP';
-  for (let i = 0; i < args.length; ) {
+  for (let i = 0; i < args.length;) {
     if (upper(args[i] as Buffer) === 'OVERFLOW' && i + 1 < args.length) {
       const how = upper(args[i + 1] as Buffer);
       if (!OVERFLOWS.includes(how)) return error('ERR Invalid OVERFLOW type specified');

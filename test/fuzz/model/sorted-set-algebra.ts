@@ -11,8 +11,10 @@ type Operation = (sources: readonly Scores[], aggregate: Aggregate) => Iterable<
 
 const sum: Aggregate = (total, score) => total + score || 0;
 const EXTREMES: Readonly<Record<string, Aggregate>> = {
+  // biome-ignore-start lint/complexity/useMathMinMax: Redis keeps the first of 0 and -0.
   MIN: (total, score) => (score < total ? score : total),
   MAX: (total, score) => (score > total ? score : total),
+  // biome-ignore-end lint/complexity/useMathMinMax: see above
 };
 
 /** Rounding makes the order of additions visible. */

@@ -37,7 +37,7 @@ export class ScriptSpeaker<Client extends Connected> extends Speaker<Client> {
     const commands: Words[] = [];
     const replies: Expected[] = [];
     model.protocol = 2;
-    for (const count = this.#random.between(1, 10); commands.length < count; ) {
+    for (const count = this.#random.between(1, 10); commands.length < count;) {
       const words = this.requests.next(model);
       if (!suits(words) || words.length > WORDS_MAX || (this.#hasLog && NODE_DEPENDENT.test(`${words[0]}`))) continue;
       commands.push(words);

@@ -89,7 +89,7 @@ export class Group {
 
   /** Carries out all pending work except message delivery. */
   settle(): void {
-    for (let isBusy = true; isBusy; ) {
+    for (let isBusy = true; isBusy;) {
       isBusy = false;
       for (const id of this.members.keys()) if (this.#settleOne(id)) isBusy = true;
     }

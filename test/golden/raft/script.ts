@@ -18,7 +18,7 @@ export interface Case {
 export function parseScript(text: string): Case[] {
   const cases: Case[] = [];
   const lines = text.split('\n');
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const head: string[] = [];
     while (at < lines.length && lines[at] !== '----') head.push(lines[at++] as string);
     if (at === lines.length) {

@@ -74,7 +74,7 @@ it('keeps a pipeline in order, shares entries, and logs no reads', async () => {
 
 it('WATCH loses no update between nodes, and sees a value that was put back', async () => {
   const add = async (client: RawClient): Promise<void> => {
-    for (let left = 10; left > 0; ) {
+    for (let left = 10; left > 0;) {
       const [, value] = await pipeline(client, ['WATCH', 'sum', 'other'], ['GET', 'sum']);
       if ((await exec(client, ['SET', 'sum', Number(value) + 1])) === null) continue;
       await client.call('INCR', 'sum');

@@ -45,7 +45,7 @@ async function killed(server: ServerProcess, options: Options): Promise<RawClien
 
 /** Increments until the server dies. Returns the last acknowledged value. */
 async function count(client: RawClient, key: string): Promise<number> {
-  for (let last = 0; ; ) {
+  for (let last = 0; ;) {
     const reply = await client.call('INCR', key).catch(() => undefined);
     if (typeof reply !== 'number') return last;
     expect(reply).toBe(++last);

@@ -110,7 +110,7 @@ describe('a move', () => {
       for (let i = 0; i < 4; i++) await writeSome(random);
       const token = await beginImport(MOVED);
       const keys = await source.data.export(MOVED);
-      for (let rounds = 0; !keys.hasScanned || rounds++ < 6; ) {
+      for (let rounds = 0; !keys.hasScanned || rounds++ < 6;) {
         const [chunk] = await Promise.all([keys.next(), writeSome(random)]);
         if (chunk !== undefined) await target.data.load(token, chunk);
       }

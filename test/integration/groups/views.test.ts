@@ -169,7 +169,7 @@ describe('commands on all keys', () => {
   it('cover the cluster over HTTP and for memcached', async () => {
     const keys = await fill(20);
     const listed: string[] = [];
-    for (let cursor: string | null = '0'; cursor !== null; ) {
+    for (let cursor: string | null = '0'; cursor !== null;) {
       const response = await fetch(`http://127.0.0.1:${first.ports.http}/v1/keys?cursor=${cursor}`);
       const page = (await response.json()) as { keys: string[]; cursor: string | null };
       listed.push(...page.keys);

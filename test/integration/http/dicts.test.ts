@@ -47,7 +47,7 @@ describe.each<[string, HttpOptions]>([
     expect([await status('POST', 's:increment'), await status('POST', 's:append', 'x')]).toEqual([409, 409]);
     expect([(await get('s')).sort(), await header('s', 'ringshard-type')]).toEqual([['b', 'c'], 'set']);
     const listed: string[] = [];
-    for (let cursor = '0'; cursor !== null; ) {
+    for (let cursor = '0'; cursor !== null;) {
       const page = JSON.parse((await http().ask('GET', `/v1/keys?type=set&cursor=${cursor}`)).text);
       listed.push(...page.keys);
       cursor = page.cursor;

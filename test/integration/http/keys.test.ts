@@ -181,7 +181,7 @@ describe('conditions', () => {
     const redis = http().server.client();
     const [writers, times] = [4, 6];
     const write = async () => {
-      for (let done = 0; done < times; ) {
+      for (let done = 0; done < times;) {
         const { text, headers } = await ask('GET', key);
         const status = await statusOf('PUT', key, String(Number(text) + 1), {
           'If-Match': headers.get('etag') as string,

@@ -39,7 +39,7 @@ describe('cluster', () => {
       cluster.border = 4000;
       await waitFor(() => redirections() > 0);
       // Each thread gets MOVED until its slot map is refreshed. Wait for the redirections to stop.
-      for (let seen = 0; seen < redirections(); ) {
+      for (let seen = 0; seen < redirections();) {
         seen = redirections();
         const before = requests();
         await waitFor(() => requests() > before + 500);

@@ -21,7 +21,7 @@ async function info(client: RawClient, field: string): Promise<number> {
 it.each([1, 3])('the file of a full cache fits its limit, and a restart keeps all keys (%i shards)', async (shards) => {
   const options = { maxmemory: LIMIT, maxmemoryPolicy: 'allkeys-lfu', shards, dir: newDirectory() } as const;
   const first = await start(options);
-  for (let key = 0; (await info(first.client, 'evicted_keys')) === 0; ) {
+  for (let key = 0; (await info(first.client, 'evicted_keys')) === 0;) {
     for (let i = 0; i < BATCH; i++, key++) first.client.send(request('HSET', `${key}`, 'data', textOf(key, 20_000)));
     for (let i = 0; i < BATCH; i++) await first.client.reply();
   }

@@ -72,7 +72,7 @@ describe('Redis over TLS', () => {
     const all = Buffer.concat(
       values.flatMap((value, i) => [request('SET', `k${i % 50}`, value), request('GET', `k${i % 50}`)]),
     );
-    for (let at = 0; at < all.length; ) {
+    for (let at = 0; at < all.length;) {
       const size = 1 + random.below(5000);
       client.send(all.subarray(at, at + size));
       at += size;

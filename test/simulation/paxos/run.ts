@@ -125,7 +125,7 @@ export class PaxosRun {
     const end = timeline.now + SETTLE_MAX;
     while (!holds()) {
       must(timeline.now < end, () => `though nothing goes wrong any more, it does not hold that ${what}`);
-      for (const until = timeline.now + 5; timeline.now < until; ) timeline.step();
+      for (const until = timeline.now + 5; timeline.now < until;) timeline.step();
     }
   }
 }

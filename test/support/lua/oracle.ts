@@ -16,7 +16,7 @@ type Name =
   | 'free'
   | `luaL_${'newstate' | 'openlibs' | 'loadbuffer'}`
   | `lua_${'close' | 'pcall' | 'gettop' | 'type' | 'toboolean' | 'tonumber' | 'tolstring'}`;
-type Raw = Record<`_${Name}`, (...args: number[]) => number> & { HEAPU8: Uint8Array; HEAPU32: Uint32Array };
+type Raw = Record<`_${Name}`, (...args: number[]) => number> & { HEAPU32: Uint32Array };
 
 const TYPES = ['nil', 'boolean', 'userdata', 'number', 'string', 'table', 'function', 'userdata', 'thread'];
 const ALL_RESULTS = -1;
@@ -31,7 +31,7 @@ export function runOracle(source: string, chunkName = '@user_script'): Outcome {
   const bytes = Buffer.from(`${source}${chunkName}\0`, 'latin1');
   const text = c._malloc(bytes.length);
   try {
-    c.HEAPU8.set(bytes, text);
+    new Uint8Array(c.HEAPU32.buffer).set(bytes, text);
     c._luaL_openlibs(state);
     const failed =
       c._luaL_loadbuffer(state, text, source.length, text + source.length) || c._lua_pcall(state, 0, ALL_RESULTS, 0);
@@ -50,5 +50,5 @@ function read(state: number, index: number): Plain {
   if (type === 'number') return c._lua_tonumber(state, index);
   if (type !== 'string') return { type };
   const start = c._lua_tolstring(state, index, lengthSlot);
-  return Buffer.from(c.HEAPU8.buffer, start, c.HEAPU32[lengthSlot >> 2]).toString('latin1');
+  return Buffer.from(c.HEAPU32.buffer, start, c.HEAPU32[lengthSlot >> 2]).toString('latin1');
 }

@@ -1,5 +1,5 @@
 /** fast-check arbitraries for every Raft message type. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Entry, Membership } from '../../../src/consensus/raft/entry.js';
 import { encodeMembership } from '../../../src/consensus/raft/membership-codec.js';
 import type { Message } from '../../../src/consensus/raft/message.js';

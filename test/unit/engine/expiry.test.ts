@@ -61,7 +61,7 @@ it('stays within its step budget', async () => {
   const keys = 10_000;
   await stack.askAll(...Array.from({ length: keys }, (_, i) => ['SET', `k${i}`, 'v', 'PX', 10]));
   stack.clock.advance(1000);
-  for (let left = keys; left > 0; ) {
+  for (let left = keys; left > 0;) {
     const more = engine.exports.expireDue(stack.clock.now(), BUDGET);
     const now = engine.exports.keysIn(0);
     expect(left - now).toBeLessThanOrEqual(BUDGET);

@@ -44,7 +44,7 @@ it('frees a flushed database in steps while its keys expire', async () => {
     exports.setActiveExpire(1);
     stack.clock.advance(1000 + KEYS / 2);
     // Alternate expiry and freeing, so that segments merge while they are being freed.
-    for (let busy = true; busy; ) {
+    for (let busy = true; busy;) {
       const due = exports.expireDue(stack.clock.now(), 37) !== 0;
       busy = exports.housekeep() !== 0 || due;
     }

@@ -25,7 +25,7 @@ function shown(reply: Buffer): string {
 
 function elements(reply: Buffer, from: number): string[] {
   const all: string[] = [];
-  for (let at = from; at < reply.length; ) {
+  for (let at = from; at < reply.length;) {
     const end = endOfReply(reply, at);
     all.push(shown(reply.subarray(at, end)));
     at = end;

@@ -1,5 +1,5 @@
 /** JSON parsing and merge patches preserve everything that they are not asked to change. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { atOnce, type Steps } from '../../../src/acceptor/scheduling/slices.js';
 import { documentOf, RawNumber } from '../../../src/http/json/document.js';

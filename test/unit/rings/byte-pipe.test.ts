@@ -10,7 +10,7 @@ it('passes bytes on in order, also where its counters overflow', () => {
   new Int32Array(writer.buffer, 0, 2).fill(2 ** 31 - 1000);
   const sent = Uint8Array.from({ length: 5000 }, () => random.below(256));
   const received = new Uint8Array(sent.length);
-  for (let [written, read] = [0, 0]; read < sent.length; ) {
+  for (let [written, read] = [0, 0]; read < sent.length;) {
     written += writer.write(sent.subarray(written, written + random.below(100)));
     read += reader.read(received.subarray(read, read + random.below(100)));
   }

@@ -13,16 +13,7 @@ export class ReplyError extends Error {
 
 /** Integers outside the safe range are bigints. Bulk strings are `Buffer`s if `wantsBytes` returns true. */
 export type Reply =
-  | null
-  | boolean
-  | number
-  | bigint
-  | string
-  | Buffer
-  | ReplyError
-  | Reply[]
-  | Map<Reply, Reply>
-  | Set<Reply>;
+  null | boolean | number | bigint | string | Buffer | ReplyError | Reply[] | Map<Reply, Reply> | Set<Reply>;
 
 export interface ReplyEvents {
   /** Whether to return the next reply's bulk strings as bytes. */

@@ -64,7 +64,7 @@ function publishFields(pubsub: Audience, channels: string, note: KeyNote): void 
 function stringsOf({ buffer, byteOffset, byteLength }: Uint8Array): string[] {
   const bytes = Buffer.from(buffer, byteOffset, byteLength);
   const strings: string[] = [];
-  for (let at = 0; at < byteLength; ) {
+  for (let at = 0; at < byteLength;) {
     const end = at + 4 + bytes.readUInt32LE(at);
     strings.push(bytes.toString('latin1', at + 4, end));
     at = end;

@@ -37,7 +37,7 @@ export function* packNames(names: Iterable<Name | undefined>): Steps<Uint8Array>
 
 export function* eachName({ buffer, byteOffset, length }: Uint8Array): Generator<Name, void> {
   const bytes = Buffer.from(buffer, byteOffset, length);
-  for (let at = 4; at <= length; ) {
+  for (let at = 4; at <= length;) {
     const end = at + bytes.readUInt32LE(at - 4);
     yield bytes.toString('latin1', at, end);
     at = end + 4;

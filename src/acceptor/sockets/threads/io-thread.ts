@@ -5,7 +5,7 @@
  * Next: thread-socket.ts for input, worker.ts for output.
  */
 import type { Socket } from 'node:net';
-import { MessageChannel, type MessagePort, type TransferListItem, Worker } from 'node:worker_threads';
+import { MessageChannel, type MessagePort, type Transferable, Worker } from 'node:worker_threads';
 import { TIMER_MAX_MS } from '../../../base/timer.js';
 import { copyBytes, copyWords } from '../../../shards/wasm/copy.js';
 import type { Handshake } from '../../tls/handshakes.js';
@@ -51,7 +51,7 @@ export class IoThread implements Carrier {
       resourceLimits: LIMITS,
     });
     let failure: Error | undefined;
-    this.#worker.on('error', (error) => {
+    this.#worker.on('error', (error: Error) => {
       failure = error;
     });
     this.#exited = new Promise((resolve) => {
@@ -80,7 +80,7 @@ export class IoThread implements Carrier {
     if (this.#sockets.size === 0) this.#worker.ref();
     this.#sockets.set(socket.id, socket);
     try {
-      this.#port.postMessage(handover, [raw as unknown as TransferListItem]);
+      this.#port.postMessage(handover, [raw as unknown as Transferable]);
       this.#settings = handshake?.settings ?? this.#settings;
       this.signal(OPEN, socket.id);
     } catch {

@@ -69,7 +69,7 @@ class Sockets implements Shared {
 
   readonly #read = (): void => {
     const records = this.#records;
-    for (let hasRecord = records.next(); hasRecord; ) {
+    for (let hasRecord = records.next(); hasRecord;) {
       if (records.kind === DATA) hasRecord = this.#write();
       else {
         this.#obey(records);

@@ -1,6 +1,7 @@
 /** Splits a command line into operands and options according to an option table. values.ts parses the values. */
 import { Command, CommanderError, Option } from 'commander';
 import { nearest } from '../../../config/text/nearest.js';
+import { bareText } from '../../shared/commander-text.js';
 import { UsageError } from '../../shared/usage-error.js';
 import type { CommandText } from './help.js';
 import type { LoadOption } from './option.js';
@@ -82,7 +83,7 @@ function flagOf(
 
 /** commander's message, except for an unknown option: adds a suggestion and omits the value, which may be secret. */
 function messageOf({ code, message }: CommanderError, groups: Groups): string {
-  const text = message.replace(/^error: /, '').trim();
+  const text = bareText(message).trim();
   if (code !== 'commander.unknownOption') return text;
   const name = /'([^'=]*)/.exec(text)?.[1] ?? '';
   const names = Object.values(groups).flatMap((table) => Object.values(table).flatMap((option) => option.names));

@@ -50,7 +50,7 @@ function literalOf(token: string, open: boolean[]): string {
 /** The literal text for `count` closing braces. Closing a `{{` consumes two. */
 function closingBraces(count: number, open: boolean[]): string {
   let text = '';
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     const twice = open.pop() === true && left >= 2;
     text += '}';
     left -= twice ? 2 : 1;

@@ -47,7 +47,7 @@ function rankScore(first: readonly number[], second: readonly number[]): number 
   const count = all.length;
   const rankOf = new Map<number, number>();
   let ties = 0;
-  for (let from = 0; from < count; ) {
+  for (let from = 0; from < count;) {
     const to = all.lastIndexOf(all[from] ?? 0) + 1;
     rankOf.set(all[from] ?? 0, (from + 1 + to) / 2);
     ties += (to - from) ** 3 - (to - from);

@@ -33,7 +33,8 @@ export class WorkerThreads {
       port1.on('message', (report: Report) => onReport(thread, report));
       this.#ports.push(port1);
       const task: WorkerTask = { plan, module, thread, topology, port: port2 };
-      const running = this.#piscina.run(task, { transferList: [port2] }).catch((error: unknown) => {
+      // Piscina derives the list's type from the wrong overload of `postMessage`.
+      const running = this.#piscina.run(task, { transferList: [port2] as never }).catch((error: unknown) => {
         onFailure(error instanceof Error ? error : new Error(String(error)));
       });
       this.#running.push(running as Promise<void>);

@@ -8,8 +8,7 @@ export type StepStart =
   | { readonly kind: 'rate'; readonly offered: number; readonly again: boolean };
 
 export type StepDone =
-  | { readonly kind: 'scaling'; readonly point: ScalingPoint }
-  | { readonly kind: 'rate'; readonly step: RateStep };
+  { readonly kind: 'scaling'; readonly point: ScalingPoint } | { readonly kind: 'rate'; readonly step: RateStep };
 
 /** `signal` stops the whole sweep. `onProgress` reports on the current step. */
 export interface SweepObserver extends RunObserver {

@@ -12,9 +12,7 @@ import { textOf } from './text.js';
 
 /** A piece of a trace's text, or its end. `failure` says why that came early. */
 export type TracePart =
-  | SortedTrace
-  | { readonly text: string }
-  | { readonly text?: undefined; readonly failure?: string };
+  SortedTrace | { readonly text: string } | { readonly text?: undefined; readonly failure?: string };
 
 /** A file with up to this much text is read before the run, and sorted if need be. */
 const SORTED_BYTES_MAX = 64 * 1024 ** 2;

@@ -63,7 +63,7 @@ function isMisprinted(last: string, time: string): boolean {
 function wordsOf(text: string, from: number): string[] {
   const words: string[] = [];
   let backslash = text.indexOf('\\', from);
-  for (let at = from; at < text.length; ) {
+  for (let at = from; at < text.length;) {
     if (text.charCodeAt(at) !== QUOTE) throw new TraceError(`expected a quote at ${quoted(text.slice(at))}`);
     let end = text.indexOf('"', at + 1);
     if (backslash >= 0 && backslash < end) {
@@ -71,7 +71,7 @@ function wordsOf(text: string, from: number): string[] {
       backslash = text.indexOf('\\', end);
     } else if (end >= 0) words.push(text.slice(at + 1, end));
     if (end < 0) throw new TraceError('a quote is not closed');
-    for (at = end + 1; text.charCodeAt(at) === SPACE; ) at++;
+    for (at = end + 1; text.charCodeAt(at) === SPACE;) at++;
   }
   return words;
 }

@@ -266,7 +266,7 @@ export class Follower {
 
   async #catchUp(session: Session): Promise<ReadonlySet<string>> {
     const deleted = new Set<string>();
-    for (const end = await this.#noteSource(session.lag); session.stream.offset < end; ) {
+    for (const end = await this.#noteSource(session.lag); session.stream.offset < end;) {
       const requests = await this.#applyNext(session, REVIEW_MS);
       if (requests.some(outdatesComparison)) throw new SourceChanged();
       for (const { words } of requests) for (const word of words) deleted.add(word.toString('latin1'));

@@ -46,7 +46,7 @@ async function restoreKeys(link: Link, keys: readonly Buffer[]): Promise<number>
 /** Scans the hashes side by side, a page of each per round trip. */
 async function restoreFields(link: Link, keys: readonly Buffer[]): Promise<number> {
   let count = 0;
-  for (let open = keys.map((key) => ({ key, cursor: '0' })); open.length !== 0; ) {
+  for (let open = keys.map((key) => ({ key, cursor: '0' })); open.length !== 0;) {
     const size = Math.ceil(PAGE / open.length);
     const replies = await callEach(link, open, ({ key, cursor }) => ['HSCAN', key, cursor, 'COUNT', size, 'NOVALUES']);
     const pages = open.map(({ key }, i) => {

@@ -136,7 +136,7 @@ export function changesAt(file: Buffer, at: number, salt: number): Buffer | unde
 export type OnChange = (kind: number, key: string, value: Uint8Array) => void;
 
 export function eachChange(changes: Buffer, onChange: OnChange): void {
-  for (let at = 0; at < changes.length; ) {
+  for (let at = 0; at < changes.length;) {
     const valueAt = at + CHANGE_BYTES + changes.readUInt32LE(at + 1);
     const end = valueAt + changes.readUInt32LE(at + 5);
     onChange(

@@ -90,7 +90,7 @@ export function recover(disk: Disk, onChange: OnChange): Recovered {
 
 /** Moves the segment's end past its whole batches. Returns where the last one begins, or 0. */
 function replay(file: Buffer, segment: Segment, onChange: OnChange): number {
-  for (let lastAt = 0; ; ) {
+  for (let lastAt = 0; ;) {
     const changes = changesAt(file, segment.end, segment.salt);
     if (changes === undefined) return lastAt;
     eachChange(changes, onChange);

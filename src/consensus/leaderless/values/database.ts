@@ -165,7 +165,7 @@ export class WholeDatabase {
   /** Also deletes the keys that have no value here, since the change that removed it may never be chosen. */
   *#flush(): Steps<string> {
     yield* this.#catchUp();
-    for (let rank = 0; rank < RANKS; ) {
+    for (let rank = 0; rank < RANKS;) {
       const { keys, end } = this.#parts.keysFrom(rank);
       rank = end;
       yield;
@@ -222,7 +222,7 @@ export class WholeDatabase {
 
   /** Visits the keys that exist, in order of rank. Returns the rank at which to go on, or RANKS at the end. */
   *#visit(from: number, visit: Visit, isEnough: () => boolean, pattern = '*'): Steps<number> {
-    for (let next = from; next < RANKS; ) {
+    for (let next = from; next < RANKS;) {
       const { keys, end } = this.#parts.keysFrom(next);
       let last = -1;
       for (const { key, rank } of keys.sort((a, b) => a.rank - b.rank)) {

@@ -36,7 +36,7 @@ export function headOfPage(page: string): PageHead {
 
 export function* entriesOfPage(text: string): Generator<[key: Buffer, value: Buffer]> {
   const page = Buffer.from(text, 'latin1');
-  for (let at = HEAD_BYTES; at < page.length; ) {
+  for (let at = HEAD_BYTES; at < page.length;) {
     const valueAt = at + 8 + page.readUInt32LE(at);
     const end = valueAt + page.readUInt32LE(at + 4);
     yield [page.subarray(at + 8, valueAt), page.subarray(valueAt, end)];

@@ -121,7 +121,7 @@ export class RegisterTable {
 /** The bulk strings of a reply that has nothing else but arrays. */
 function stringsOf(reply: string): string[] {
   const strings: string[] = [];
-  for (let at = 0; at < reply.length; ) {
+  for (let at = 0; at < reply.length;) {
     const start = reply.indexOf('\n', at) + 1;
     const length = reply[at] === '$' ? Number(reply.slice(at + 1, start - 2)) : -2;
     if (length >= 0) strings.push(reply.slice(start, start + length));

@@ -48,7 +48,7 @@ export async function readIndex(context: Context): Promise<Answer> {
   if (inquiry.countsWords) server.log.warningOnce(COUNTS_WORDS, SCORER_ADVICE);
   const writer = new LongWriter(context);
   await untilClientLeaves(context, inquiry, async (signal) => {
-    for (let round: Round | undefined = inquiry.firstRound; round !== undefined; ) {
+    for (let round: Round | undefined = inquiry.firstRound; round !== undefined;) {
       const replies: Buffer[] = await (index === undefined
         ? askGroups(context, definition, words, round, signal)
         : askShards(context, command, index, inquiry.plan(round, 1 / server.ports.length), signal));

@@ -22,7 +22,7 @@ export function sort(...args: LuaValue[]): LuaResults {
 
 /** Recurses into the smaller part only, so the depth is logarithmic. */
 function sortRange(table: LuaTable, order: Order, start: number, end: number): void {
-  for (let low = start, high = end; low < high; ) {
+  for (let low = start, high = end; low < high;) {
     orderPair(table, order, low, high);
     if (high - low === 1) return;
     const middle = (low + high) >> 1;

@@ -101,7 +101,7 @@ function pack(...args: LuaValue[]): string {
   // Redis reports the first missing argument as nil.
   args.push(undefined);
   beginOutput();
-  for (let offset = 0, position = 2; format.next(); ) {
+  for (let offset = 0, position = 2; format.next();) {
     const { kind, littleEndian } = format;
     let { size } = format;
     for (let gap = format.gapAt(offset); gap > 0; gap--, offset++) writeByte(0);

@@ -22,7 +22,7 @@ export function untilZero(text: string): string {
 /** The first index of `needle` at or after `start`, or -1. */
 export function search(text: string, needle: string, start: number): number {
   const prefix = needle.length > PREFIX ? needle.slice(0, PREFIX) : needle;
-  for (let at = start; at + needle.length <= text.length; ) {
+  for (let at = start; at + needle.length <= text.length;) {
     const end = Math.min(at + CHUNK_BYTES + prefix.length, text.length);
     const found = (end < text.length ? text.slice(0, end) : text).indexOf(prefix, at);
     step(2 + (((found < 0 ? end : found) - at) >> 3));

@@ -104,7 +104,7 @@ function hexadecimalValue(whole: string, fraction: string, exponent: number): nu
 
 function skipSpace(text: string, start: number): number {
   let at = start;
-  for (let byte = byteAt(text, at); byte === 32 || (byte >= 9 && byte <= 13); ) byte = byteAt(text, ++at);
+  for (let byte = byteAt(text, at); byte === 32 || (byte >= 9 && byte <= 13);) byte = byteAt(text, ++at);
   return at;
 }
 

@@ -121,7 +121,7 @@ export class ShardExports implements BinExport {
   async #collectChanges(chunk: Chunk): Promise<void> {
     for (let turns = this.#sources.length; turns > 0 && !isFull(chunk); turns--) {
       const source = this.#sources[0] as Source;
-      for (let before = -1; chunk.weight + chunk.bytes !== before && !isFull(chunk); ) {
+      for (let before = -1; chunk.weight + chunk.bytes !== before && !isFull(chunk);) {
         before = chunk.weight + chunk.bytes;
         await this.#step(chunk);
         if (source.left === 0) break;

@@ -28,7 +28,7 @@ async function purge(parts: DataParts, loader: Loader, bins: readonly number[], 
     return loader.delete(token, Buffer.concat(chunk.records.splice(0)));
   };
   for (const shard of shardsOf(parts, bins)) {
-    for (let cursor = 0; cursor >= 0; ) {
+    for (let cursor = 0; cursor >= 0;) {
       const reply = await callShard(parts, shard, TOMBSTONES, [cursor, table]);
       const [records, keys, next] = reply as [Buffer, number, number];
       chunk.records.push(records);

@@ -147,7 +147,7 @@ export class Loader {
     const steps: (Buffer | Frames)[] = [];
     try {
       copyBytes(bytes, start, chunk, 0, chunk.length);
-      for (let at = start; at < end; ) {
+      for (let at = start; at < end;) {
         at = exports.routeRecords(at, end, token) >>> 0;
         const batches = this.#takeBatches();
         if (at === RECORDS_MALFORMED) throw new Error(MALFORMED);
@@ -167,7 +167,7 @@ export class Loader {
   #takeBatches(): DeferredBatch[] {
     const { exports, bytes, unsigned } = this.#parts.acceptor.engine;
     const batches: DeferredBatch[] = [];
-    for (let parcel = exports.recordParcels() >>> 0; parcel !== 0; ) {
+    for (let parcel = exports.recordParcels() >>> 0; parcel !== 0;) {
       const field = (offset: number): number => unsigned[(parcel + offset) >>> 2] as number;
       batches.push({ shard: field(PARCEL_SHARD), bytes: copyOf(bytes, parcel + PARCEL_HEADER, field(PARCEL_END)) });
       const next = field(PARCEL_NEXT);

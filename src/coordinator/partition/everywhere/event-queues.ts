@@ -105,7 +105,7 @@ export class EventQueues {
 }
 
 export function* unpackEvents(batch: Buffer): Generator<KeyNote, void> {
-  for (let at = 0; at < batch.length; ) {
+  for (let at = 0; at < batch.length;) {
     const end = at + HEAD_BYTES + batch.readUInt32LE(at + 8);
     const key = batch.subarray(at + HEAD_BYTES, end);
     yield { event: batch.readUInt32LE(at), database: batch.readUInt32LE(at + 4), connection: 0, key };

@@ -52,7 +52,7 @@ export class Passes {
   find(id: number, bins: readonly number[], map: ClusterMap): Pass | undefined {
     const known = this.#remembered.get(id);
     if (known !== undefined) return bins.some((bin) => known.epochs.has(bin)) ? this.#remember(known) : undefined;
-    for (let open = bins; open.length !== 0; ) {
+    for (let open = bins; open.length !== 0;) {
       const pass = passOver(open, map);
       if (pass.id === id) return this.#remember(pass);
       open = pass.rest;

@@ -108,7 +108,7 @@ function pack(messages: readonly Message[], bytes: number): Buffer {
 /** Throws if the batch is malformed. */
 export function* unpack({ buffer, byteOffset, length }: Uint8Array): Generator<Message, void> {
   const batch = Buffer.from(buffer, byteOffset, length);
-  for (let at = 0; at < length; ) {
+  for (let at = 0; at < length;) {
     const name = at + HEAD_BYTES;
     const start = name > length ? name : name + batch.readUInt32LE(at + 1);
     const end = name > length ? name : start + batch.readUInt32LE(at + 5);

@@ -82,7 +82,7 @@ function gather(
   const room = (targetBytes || Number.POSITIVE_INFINITY) - scales.bytesOf(to.bins);
   let [source, target] = [scales.excessOf(from), scales.excessOf(to)];
   const most = Math.min(moveBytes, (to.hasGuests && SHARED_MOVE_PART * to.maxBytes) || moveBytes);
-  for (let bytes = 0; bytes < most; ) {
+  for (let bytes = 0; bytes < most;) {
     let [best, bestScore] = [-1, 0];
     for (const bin of left) {
       const size = scales.loadOf(bin).bytes;

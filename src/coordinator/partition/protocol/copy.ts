@@ -60,7 +60,7 @@ export class Copy {
   /** Copies changes until little is left to do while the bins are closed. */
   async catchUp(): Promise<void> {
     let fewest = Number.POSITIVE_INFINITY;
-    for (let stalled = 0; stalled < STALLED_CHUNKS && this.#source.changed > FEW_CHANGES; ) {
+    for (let stalled = 0; stalled < STALLED_CHUNKS && this.#source.changed > FEW_CHANGES;) {
       await this.#sendNext();
       stalled = this.#source.changed < fewest ? 0 : stalled + 1;
       fewest = Math.min(fewest, this.#source.changed);

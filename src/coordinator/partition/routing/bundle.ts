@@ -90,7 +90,7 @@ export class Bundle implements Forwarded {
   protected nextWords(): string[] {
     const request = this.#text.slice(this.#startOf(this.answered), this.#startOf(this.answered + 1));
     const words: string[] = [];
-    for (let at = request.indexOf('$'); at < request.length; ) {
+    for (let at = request.indexOf('$'); at < request.length;) {
       const start = request.indexOf('\n', at) + 1;
       const end = start + Number(request.slice(at + 1, start - 2));
       words.push(request.slice(start, end));
@@ -187,7 +187,7 @@ export class Bundle implements Forwarded {
   fail(which: 'all' | 'writes'): void {
     this.#error = undefined;
     this.#begun = undefined;
-    for (const end = which === 'all' ? this.count : this.#endOfWrites(); this.answered < end; ) {
+    for (const end = which === 'all' ? this.count : this.#endOfWrites(); this.answered < end;) {
       const mayBeDone = this.tries !== 0 && (this.markOf(this.answered) & MARK_WRITES) !== 0;
       this.#refuse(mayBeDone ? UNKNOWN_OUTCOME : GROUP_DOWN);
     }

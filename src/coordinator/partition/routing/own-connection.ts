@@ -47,7 +47,7 @@ export class OwnConnection {
   }
 
   readonly #read = (bytes: Buffer): void => {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const call = this.#calls.first as Call;
       const end = this.#ends.next(bytes, at);
       if (end < 0) call.take(bytes.subarray(at));

@@ -155,7 +155,7 @@ export class Relay {
   }
 
   #read(socket: Socket, bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const forwarded = this.#sent.first;
       if (forwarded === undefined) {
         socket.destroy();

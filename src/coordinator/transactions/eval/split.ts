@@ -47,7 +47,7 @@ export async function followConfined(
   const { routing, everywhere, elapsed, config } = server;
   const deadline = elapsed() + config.current.clusterWriteTimeout;
   const wanted = errorIn(first);
-  for (let answer = first; ; ) {
+  for (let answer = first; ;) {
     const error = errorIn(answer);
     if (!error.startsWith(IN_OTHER_BIN)) return error === BEYOND_SLOT.text ? undefined : answer;
     if (requests === undefined || error !== wanted) return undefined;

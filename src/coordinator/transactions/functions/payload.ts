@@ -50,7 +50,7 @@ export function readPayload(payload: Uint8Array): string[] {
     throw new LibraryError('DUMP payload version or checksum are wrong');
   const input = new Input(Buffer.from(payload.buffer, payload.byteOffset, payload.length - RDB_FOOTER));
   const sources: string[] = [];
-  for (let room = SOURCE_BYTES_MAX; !input.isAtEnd; ) {
+  for (let room = SOURCE_BYTES_MAX; !input.isAtEnd;) {
     if (input.byte() !== RDB_FUNCTION2) throw new LibraryError('given type is not a function');
     const source = readString(input, room);
     // Every source takes some room, which bounds their number.

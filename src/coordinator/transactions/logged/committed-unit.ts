@@ -184,7 +184,7 @@ function* runFrames({ session }: Execution, part: FramesPart, reply: ExecReplies
   const end = part.frames.length;
   session.database = part.database;
   session.protocol = part.protocol;
-  for (let at = 0; at < end; ) {
+  for (let at = 0; at < end;) {
     at = session.runFrames(source, at, end, reply);
     if (at < end) yield;
   }

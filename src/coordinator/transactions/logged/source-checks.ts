@@ -62,7 +62,7 @@ export function* checkSources<Part extends object>(
   for (const { database, protocol, frames } of parts.filter(isSourceCheck) as object[] as FramesPart[]) {
     session.database = database;
     session.protocol = protocol;
-    for (let at = 0; at < frames.length; ) {
+    for (let at = 0; at < frames.length;) {
       at = session.runFrames(viewsOf(frames), at, frames.length, sink);
       if (at < frames.length) yield;
     }

@@ -129,7 +129,7 @@ function* routeAndAdmit(context: Context, queue: CommandQueue, givesUp?: () => b
     if (context.client.isGone || !(yield* settled(pause.waitForEnd(context.client)))) return NO_REPLY;
     yield* settled(routing.runAlone(context.connection));
   }
-  for (let isAdmitted = false; !givesUp?.(); ) {
+  for (let isAdmitted = false; !givesUp?.();) {
     const diverted = divertExec(context.server, context.client, queue);
     if (diverted === undefined && isAdmitted) return undefined;
     isAdmitted = diverted === undefined;

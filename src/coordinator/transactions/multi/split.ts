@@ -193,7 +193,7 @@ export class SplitTransaction<Parts extends TransactionParts> {
   *#runAll(commands: readonly QueuedCommand[]): Work<Failure | undefined> {
     const { server, client, connection } = this.#context;
     const parts = yield* partsOf(commands, server.acceptor.records.database(connection));
-    for (let from = 0; from < parts.length; ) {
+    for (let from = 0; from < parts.length;) {
       const next = nextParts(parts, from);
       const part = next[0] as Part;
       from += next.length;

@@ -77,7 +77,7 @@ function runFrames(part: FramesPart, session: Session, host: PartsHost): AbortRe
   session.protocol = part.protocol;
   try {
     (session.recording as Recording).addFrames(part, frames);
-    for (let at = 0; at < frames.length; ) {
+    for (let at = 0; at < frames.length;) {
       const next = session.runFrames(source, at, frames.length, sink);
       host.step(next === at);
       at = next;

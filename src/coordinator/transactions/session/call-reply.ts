@@ -138,7 +138,7 @@ export class CallReply {
     for (const chunk of this.#chunks) {
       const from = Buffer.isBuffer(chunk) ? chunk : (this.#engines[chunk.shard] as Engine).bytes;
       const start = Buffer.isBuffer(chunk) ? 0 : chunk.address;
-      for (let done = 0; done < chunk.length; ) {
+      for (let done = 0; done < chunk.length;) {
         const length = Math.min(chunk.length - done, COPY_STEP - (end % COPY_STEP));
         copyBytes(bytes, end, from, start + done, length);
         done += length;

@@ -58,7 +58,7 @@ function* answer(call: OpenCall, command: Command, args: readonly Argument[], wr
   // A flush drops the indexes only when its unit ends, because it may be rolled back.
   if (index === undefined || dropsIndexes(unit.flushed)) throw noSuchIndex(command, words[0] as ByteString);
   const inquiry = inquiryOf(command, index.definition, withDefaultScorer(command, words, unit.use(0)));
-  for (let round: Round | undefined = inquiry.firstRound; round !== undefined; ) {
+  for (let round: Round | undefined = inquiry.firstRound; round !== undefined;) {
     const plan = encodePlan(index.id, inquiry.plan(round, 1 / unit.engines.length)).toString('latin1');
     const parts: Part[] = [];
     for (const shard of unit.engines.keys())

@@ -83,7 +83,7 @@ async function sendRequest(trial: Trial, view: ResponseView, signal: AbortSignal
   const shown = [...answer.headers].filter(([name]) => !COMMON_HEADERS.test(name));
   view.add(`${shown.map(([name, value]) => `${name}: ${value}\n`).join('')}\n`);
   const reader = answer.body?.pipeThrough(new TextDecoderStream()).getReader();
-  for (let length = 0; reader !== undefined; ) {
+  for (let length = 0; reader !== undefined;) {
     const { done, value } = await reader.read();
     if (done) return;
     if (kind === 'plain' && length + value.length > SHOWN_MOST / 2) {

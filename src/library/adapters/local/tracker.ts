@@ -41,7 +41,7 @@ export class Tracker {
     this.#socket = endpoint.connect().setNoDelay().unref();
     this.#socket.on('error', (error) => this.close(error));
     this.#socket.on('close', () => this.close(new Error('the server has closed it')));
-    this.#socket.on('data', (bytes) => {
+    this.#socket.on('data', (bytes: Buffer) => {
       this.#silentMs = 0;
       try {
         parser.feed(bytes);

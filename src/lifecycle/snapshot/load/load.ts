@@ -218,7 +218,7 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
 
 /** In steps, because the main thread may run the shard (engine/snapshot/overdraft.ts). */
 async function compressToShare(internal: Internal, shard: number): Promise<void> {
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     const { payload } = await internal.call(shard, LOAD, [NOTHING, NOTHING]);
     hasMore = Number(payload.toString('latin1', 1)) === 1;
   }

@@ -41,7 +41,7 @@ export function writeElements(elements: readonly Element[]): Buffer {
 /** The result refers to `bytes`. */
 export function readElements(bytes: Buffer): Element[] {
   const elements: Element[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const value = at + ELEMENT_HEADER + bytes.readUInt32LE(at + ELEMENT_NAME_BYTES);
     const end = value + bytes.readUInt32LE(at + ELEMENT_VALUE_BYTES);
     const expiry = Number(bytes.readBigInt64LE(at + ELEMENT_EXPIRY));

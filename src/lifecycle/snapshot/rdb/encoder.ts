@@ -138,7 +138,7 @@ export class Encoder {
     copyBytes(bytes, INPUT, memory, from, end - from);
     const inputEnd = INPUT + end - from;
     if (!ArrayBuffer.isView(source)) source.exports.beginNodes(from, end, this.#ahead, this.#write !== undefined);
-    for (let at = INPUT; at < inputEnd; ) {
+    for (let at = INPUT; at < inputEnd;) {
       if (this.#write === undefined) exports.digestRecords(at, inputEnd);
       else this.#out = exports.encodeRecords(at, inputEnd, this.#out) >>> 0;
       at = exports.codecConsumed() >>> 0;

@@ -68,7 +68,7 @@ function* decode(engine: Engine, read: ReadMore, settings: Settings): Generator<
 
 /** Yields the addresses of records. The caller may overwrite one that it has got. */
 export function* eachRecord(engine: Engine, { from, end }: FileRecords): Generator<number> {
-  for (let at = from; at < end; ) {
+  for (let at = from; at < end;) {
     const record = at;
     at += recordBytes(engine, record);
     yield record;

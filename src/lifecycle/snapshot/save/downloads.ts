@@ -56,7 +56,7 @@ async function fromPipe(taker: Taker, signal: AbortSignal, use: Use): Promise<vo
   const taken = taker.takeStream(pipe.buffer, signal).then(() => true);
   const hasEnded = (): Promise<boolean> => Promise.race([taken, after(POLL_MS, false)]);
   async function* chunks(): AsyncGenerator<Buffer> {
-    for (let isComplete = false; !isComplete || pipe.length !== 0; ) {
+    for (let isComplete = false; !isComplete || pipe.length !== 0;) {
       const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, pipe.length));
       if (chunk.length === 0) isComplete = await hasEnded();
       else yield chunk.subarray(0, pipe.read(chunk));

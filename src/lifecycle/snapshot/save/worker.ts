@@ -84,7 +84,7 @@ function collect(chunks: ShardChunks, encoder: Encoder): void {
 }
 
 function addRegisters(encoder: Encoder, database: number, ahead: number): void {
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     post({ type: 'wants-page' });
     const page = receive<string | Error>();
     if (typeof page !== 'string') throw page;

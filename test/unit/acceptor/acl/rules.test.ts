@@ -1,7 +1,7 @@
 /** Parsing ACL rules into users, and describing users as rules. */
 
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { applyRule } from '../../../../src/acceptor/acl/rules.js';
 import type { User } from '../../../../src/acceptor/acl/user.js';

@@ -51,7 +51,7 @@ function route(...sections: Buffer[][]): string[] {
     mark: () => {},
     push: (bytes: Uint8Array, start: number, end: number) =>
       eachBatch(bytes, start, end, (at, size) => {
-        for (let frame = at + BATCH_HEADER; frame < at + size; ) {
+        for (let frame = at + BATCH_HEADER; frame < at + size;) {
           const { command, args } = readFrame(bytes, frame);
           events.push(`${shard}: ${commandById(command)?.name} ${textOf(args)}`);
           frame += new DataView(bytes.buffer).getUint32(frame + FRAME_SIZE, true);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { InPlace } from '../../../../src/consensus/log/node-disk.js';
 
 function spend(ms: number): void {
-  for (const until = performance.now() + ms; performance.now() < until; );
+  for (const until = performance.now() + ms; performance.now() < until;);
 }
 
 it('runs calls synchronously, but not for a while after a slow one', () => {

@@ -1,5 +1,5 @@
 import { deepStrictEqual } from 'node:assert';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { readForward, writeForward } from '../../../../src/consensus/peers/forward.js';
 import { FORWARD, Malformed, MESSAGE_BASE } from '../../../../src/consensus/peers/frame.js';

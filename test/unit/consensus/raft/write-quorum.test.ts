@@ -32,7 +32,7 @@ function groupOf(membership: Membership) {
   const run = (up: string, ticks = 0): void => {
     const running = members.filter(({ id }) => up.includes(id));
     for (let left = ticks; left >= 0; left--) {
-      for (let isBusy = true; isBusy; ) isBusy = running.filter((member) => serve(member, running)).length > 0;
+      for (let isBusy = true; isBusy;) isBusy = running.filter((member) => serve(member, running)).length > 0;
       if (left > 0) for (const { node } of running) node.tick();
     }
   };

@@ -130,7 +130,7 @@ it('copies a filter chunk by chunk', async () => {
   await stack.ask('BF.INSERT', 'from', 'CAPACITY', 100, 'EXPANSION', 2000, 'ITEMS', ...items);
   const chunks = async (key: string): Promise<[string, Buffer][]> => {
     const found: [string, Buffer][] = [];
-    for (let cursor = '0'; ; ) {
+    for (let cursor = '0'; ;) {
       const [next, data] = elementsOf(Buffer.from(await stack.ask('BF.SCANDUMP', key, cursor), 'latin1'));
       cursor = String(next).slice(1, -2);
       if (cursor === '0') return found;

@@ -1,6 +1,6 @@
 /** Message encodings and tickets of HTTP pub/sub. */
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { User } from '../../../../src/acceptor/acl/user.js';
 import { Delivery } from '../../../../src/acceptor/pubsub/delivery.js';

@@ -18,7 +18,7 @@ describe('records of notes', () => {
     const notes = someNotes(random, 500);
     const memory = new Uint8Array(8192);
     const read: KeyNote[] = [];
-    for (let rest = notes; rest.length !== 0; ) {
+    for (let rest = notes; rest.length !== 0;) {
       const { count, size } = fitNotes(rest, 1024);
       expect([count > 0, size % 8, size <= 1024]).toEqual([true, 0, true]);
       memory.fill(0xff);

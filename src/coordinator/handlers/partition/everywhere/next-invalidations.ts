@@ -23,7 +23,7 @@ export function nextInvalidations(input: Buffer | undefined, name: string): Buff
     return length <= TAG_BYTES_MAX && text.startsWith('\r\n', at - 2) ? text.slice(at - 2 - length, at - 2) : '';
   };
   const requests: Buffer[][] = [];
-  for (let left = TAGS_MAX; ; ) {
+  for (let left = TAGS_MAX; ;) {
     const count = readLength(ARRAY) - 1;
     left -= count;
     if (count < 1 || left < 0 || readWord().toLowerCase() !== name) return requests;

@@ -82,7 +82,7 @@ function encodeArray(table: LuaTable, length: number, settings: Settings, depth:
 
 function encodeObject(table: LuaTable, settings: Settings, depth: number, slots: number): void {
   writeByte(OPEN_OBJECT);
-  for (let cursor = table.advance(0); cursor !== 0; ) {
+  for (let cursor = table.advance(0); cursor !== 0;) {
     const key = table.keyAt(cursor);
     writeByte(QUOTE);
     if (typeof key === 'string') writeEscaped(key, escapes);

@@ -42,7 +42,7 @@ export class Pattern {
   constructor(source: string) {
     this.#source = source.split('\0', 1)[0] as string;
     this.anchored = source[0] === '^';
-    for (let at = this.anchored ? 1 : 0; at < this.#source.length; ) at = this.#parseItem(at);
+    for (let at = this.anchored ? 1 : 0; at < this.#source.length;) at = this.#parseItem(at);
     let item = this.first;
     while (item?.kind === 'mark') item = item.next;
     this.opening = item?.kind === 'byte' || item?.least === 1 ? item.set : undefined;

@@ -128,7 +128,7 @@ export class DryRun implements Unit {
     const { session } = execution;
     const began = performance.now();
     const runMs = this.#log.lane.end.tail === undefined ? PROPOSED_RUN_MS : RUN_MS;
-    for (let since = began; waiting.length !== 0 && this.#takes(waiting[0] as Request); ) {
+    for (let since = began; waiting.length !== 0 && this.#takes(waiting[0] as Request);) {
       const request = waiting[0] as Request;
       const isFirst = this.#recorded.length === 0;
       const refusal = yield* this.#refusalOf(request, execution);

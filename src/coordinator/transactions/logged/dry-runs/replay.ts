@@ -46,12 +46,12 @@ export function* replay(
   sink: ReplySink,
   isOwn = true,
 ): Steps<void> {
-  for (let at = from, stepStart = from; at < to; ) {
+  for (let at = from, stepStart = from; at < to;) {
     const { database, protocol, isLocal, start, end } = segmentAt(source, at);
     const { sequence } = session;
     session.database = database;
     session.protocol = protocol;
-    for (at = isLocal && !isOwn ? end : start; at < end; ) {
+    for (at = isLocal && !isOwn ? end : start; at < end;) {
       const next = session.runFrames(source, at, end, sink);
       if (next === at || next - stepStart > STEP_BYTES) {
         stepStart = next;

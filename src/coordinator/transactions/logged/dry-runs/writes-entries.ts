@@ -109,7 +109,7 @@ export class WritesEntries {
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     const end = WRITES_SEGMENTS + view.getUint32(WRITES_BYTES, true);
     const scripts: Code[] = [];
-    for (let at = end; at < text.length; ) {
+    for (let at = end; at < text.length;) {
       const start = at + SCRIPT_HEADER;
       const length = view.getUint32(at + SHA_BYTES, true);
       const sha = text.toString('latin1', at, at + SHA_BYTES);

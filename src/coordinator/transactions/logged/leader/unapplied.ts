@@ -94,7 +94,7 @@ export class Unapplied {
   #replaySegments(segments: Uint8Array): void {
     const entry = this.#entry;
     const from = offsetIn(entry, segments);
-    for (let at = from; at < from + segments.length; ) {
+    for (let at = from; at < from + segments.length;) {
       const { database, protocol, isLocal, start, end } = segmentAt(entry, at);
       this.#use(database, protocol);
       if (!isLocal) this.#run(entry, start, end);
@@ -149,7 +149,7 @@ export class Unapplied {
   }
 
   #run(source: MemoryViews, start: number, end: number): void {
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const next = this.#session.runFrames(source, at, end, this.#sink);
       if (next === at && ++this.#jobSteps > JOB_STEPS_MAX) throw new Abort('long');
       at = next;

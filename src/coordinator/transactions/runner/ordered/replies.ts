@@ -17,7 +17,7 @@ export function stringsOf({ bytes, start, end }: Reply): string[] {
   const strings: string[] = [];
   // Substrings are cheaper than new strings, but a long reply may exceed the longest string.
   const text = end - start <= WHOLE_MAX ? bytes.toString('latin1', start, end) : undefined;
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const isBulk = bytes[at] === BULK;
     const length = isBulk ? numberAt(bytes, at) : -1;
     at = lineEnd(bytes, at);

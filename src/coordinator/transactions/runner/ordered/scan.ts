@@ -46,7 +46,7 @@ export function scanPage(session: Session, command: Command, args: readonly stri
   const request = [...args, 'count', ENGINE_COUNT];
   const settled: Match[] = [];
   let ahead: Match[] = [];
-  for (let last = sources[0] as Source; last.reached < HASHES && pageEnd(settled, size) === settled.length; ) {
+  for (let last = sources[0] as Source; last.reached < HASHES && pageEnd(settled, size) === settled.length;) {
     request[cursorAt] = last.cursor;
     const reply = session.call(command, request, 0);
     if (isError(reply)) return reply;

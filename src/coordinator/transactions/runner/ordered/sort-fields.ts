@@ -17,7 +17,7 @@ interface Pair {
 export function sortFields({ bytes, start, end }: Reply, valuesOnly: boolean): Reply {
   const first = lineEnd(bytes, start);
   const pairs: Pair[] = [];
-  for (let at = first; at < end; ) {
+  for (let at = first; at < end;) {
     const name = lineEnd(bytes, at);
     const nameEnd = name + numberAt(bytes, at);
     const next = lineEnd(bytes, nameEnd + 2) + numberAt(bytes, nameEnd + 2) + 2;

@@ -57,7 +57,7 @@ export class ScannedKeys {
 /** The bulk strings of a reply that has only those and arrays, or is an error. */
 function stringsIn(reply: Buffer): string[] {
   const strings: string[] = [];
-  for (let at = 0; at < reply.length; ) {
+  for (let at = 0; at < reply.length;) {
     const start = reply.indexOf('\n', at) + 1;
     const length = reply[at] === DOLLAR ? Number(reply.toString('latin1', at + 1, start - 2)) : -1;
     if (length >= 0) strings.push(reply.toString('latin1', start, start + length));

@@ -1,5 +1,5 @@
 /** Counters stay consistent under random failures. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FAIL_RESET } from '../../../../../src/cli/load/engine/layout.js';
 import { random } from '../report/random.js';

@@ -1,5 +1,5 @@
 /** UDP requests with reordered, duplicate, late and lost replies. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   FAIL_PROTOCOL,

@@ -1,5 +1,5 @@
 /** Responses of HTTP/1.1. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { EVENT_CLOSING } from '../../../../../src/cli/load/engine/layout.js';
 import { command, SET } from './harness.js';

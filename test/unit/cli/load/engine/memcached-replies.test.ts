@@ -1,5 +1,5 @@
 /** Replies of memcached's text protocol. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { expectSameForAnySplit, garbage, isBroken, Reader, type Reply } from './reader.js';
 

@@ -1,5 +1,5 @@
 /** Feeds replies to the engine, whole or in chunks, and returns the resulting counts. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { EVENT_BROKEN, FAIL_PROTOCOL, FAIL_RESET } from '../../../../../src/cli/load/engine/layout.js';
 import type { Protocol } from '../../../../../src/cli/load/plan/target.js';

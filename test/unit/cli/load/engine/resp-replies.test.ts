@@ -1,5 +1,5 @@
 /** RESP2 and RESP3 replies. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { expectSameForAnySplit, garbage, isBroken, Reader, type Reply } from './reader.js';
 

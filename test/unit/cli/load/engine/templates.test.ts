@@ -1,5 +1,5 @@
 /** Expansion of template placeholders. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Operation, Segment, Word } from '../../../../../src/cli/load/plan/workload.js';
 import { type KeyFormat, ProgramWriter } from '../../../../../src/cli/load/worker/program-writer.js';

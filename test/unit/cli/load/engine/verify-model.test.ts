@@ -1,5 +1,5 @@
 /** --verify has no false positives against a model of a correct server. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FAIL_MISSING, FAIL_RESET, FAIL_STALE, FAIL_WRONG } from '../../../../../src/cli/load/engine/layout.js';
 import { random } from '../report/random.js';

@@ -160,7 +160,7 @@ describe('the result of a read', () => {
     const server = new ScriptedServer();
     server.write();
     for (const find of [(key: string) => server.acknowledged(key), (key: string) => server.last(key)]) {
-      for (let tested = false; !tested; ) {
+      for (let tested = false; !tested;) {
         const key = server.until('SET');
         const refused = server.last(key);
         expect(server.reply(Buffer.from('-OOM full\r\n'))).toHaveLength(1);

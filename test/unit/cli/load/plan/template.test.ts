@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { parseWord } from '../../../../../src/cli/load/plan/template.js';
 import type { Segment } from '../../../../../src/cli/load/plan/workload.js';

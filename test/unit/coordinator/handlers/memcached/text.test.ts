@@ -104,7 +104,7 @@ it.each(['get', 'gets', '   get'])('%s of 10 000 keys, however the input is spli
     const random = new Random(shards);
     for (const most of [line.length + 1, 65_536, 5_000]) {
       const chunks: Buffer[] = [];
-      for (let at = 0; at < line.length; ) {
+      for (let at = 0; at < line.length;) {
         const next = at + 1 + random.below(most);
         chunks.push(line.subarray(at, next));
         at = next;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { decodeCursor, encodeCursor, PASS_IDS } from '../../../../../src/coordinator/partition/everywhere/cursor.js';
 import type { Request } from '../../../../../src/coordinator/partition/everywhere/part.js';

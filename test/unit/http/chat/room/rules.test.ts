@@ -1,5 +1,5 @@
 /** Validation of rooms, names, messages and events, and the rate limit. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { eventOf } from '../../../../../src/http/chat/room/events.js';
 import { movesBetween } from '../../../../../src/http/chat/room/people.js';

@@ -67,7 +67,7 @@ function setUp(reachable = Number.POSITIVE_INFINITY, outcomes = Promise.resolve(
     const replies: string[] = [];
     const deliver = (_: Bundle, { from, start, end }: Part): void => {
       const bytes = from as Buffer;
-      for (let at = start; at < end; ) {
+      for (let at = start; at < end;) {
         const index = bytes.readUInt16LE(at + GATHER_INDEX);
         const next = at + GATHER_HEADER + bytes.readUInt32LE(at + GATHER_BYTES);
         replies[index] = (replies[index] ?? '') + bytes.toString('latin1', at + GATHER_HEADER, next);
