@@ -24,7 +24,6 @@ updates:
       - dependency-name: hdr-histogram-js
       - dependency-name: hono
       - dependency-name: is-fullwidth-code-point
-      - dependency-name: isexe
       - dependency-name: lru-cache
       - dependency-name: pako
       - dependency-name: path-key
@@ -35,7 +34,6 @@ updates:
       - dependency-name: string-width
       - dependency-name: strip-ansi
       - dependency-name: uplot
-      - dependency-name: which
       - dependency-name: ws
       - dependency-name: zod
 

@@ -14,7 +14,7 @@ it("runs the README's test command", () => {
 
 it('Dependabot watches exactly the bundled libraries', () => {
   const { components } = JSON.parse(readFileSync('dist/lib/sbom.cdx.json', 'utf8'));
-  const watched = readFileSync('.github/dependabot.yml', 'utf8').match(/(?<=dependency-name: '?)[^'\s]+/g);
+  const watched = readFileSync('.github/dependabot.yml', 'utf8').match(/(?<=dependency-name: "?)[^"\s]+/g);
   expect(new Set(watched)).toEqual(new Set(components.map(({ name }: { name: string }) => name)));
 });
 
