@@ -23,6 +23,7 @@ const RUNNERS = [
   'jest-environment-jsdom@29',
   'mocha@11',
   'vitest@3',
+  'vitest4@npm:vitest@4',
   'happy-dom@20',
   'iovalkey@0',
   'typescript@5',

@@ -190,8 +190,16 @@ describe('Vitest', () => {
     expect(vitest({ ...settings, setupFiles: ['ringshard/vitest'] })).toContain('Test Files  2 passed');
   });
 
-  describe.each([[4, 'vitest'], ...(hasMore ? [[3, `${MORE}/vitest`]] : [])])('%i', (version, source) => {
-    const orders = version === 4 ? ['stack', 'parallel'] : ['stack', ...ifThorough('parallel')];
+  describe.each([
+    [5, 'vitest'],
+    ...(hasMore
+      ? [
+          [4, `${MORE}/vitest4`],
+          [3, `${MORE}/vitest`],
+        ]
+      : []),
+  ])('%i', (version, source) => {
+    const orders = version === 5 ? ['stack', 'parallel'] : ['stack', ...ifThorough('parallel')];
 
     it.each(orders)('resets before fixtures and hooks, in the order %s', (hooks) => {
       const text = `${REQUIRE}${HEAD}
@@ -204,7 +212,7 @@ describe('Vitest', () => {
         let tries = 0;
         for (const name of ['has its data', 'has it once']) test(name, async () => {
           const steps = await server.client().lrange('steps');
-          assert.deepEqual(steps.sort(), [${version === 4 ? "'around', " : ''}'fixture', 'hook']);
+          assert.deepEqual(steps.sort(), [${version === 3 ? '' : "'around', "}'fixture', 'hook']);
           assert(++tries % 2 === 0, 'the first try fails');
         });`;
       writeTests({ 'a.test.mjs': text });
