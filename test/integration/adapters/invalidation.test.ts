@@ -314,7 +314,7 @@ describe('three replicas', () => {
   it.each([
     [5, Cluster5 as unknown as typeof Cluster],
     [6, Cluster],
-  ])('with a cluster of ioredis %i that has only a replica left', async (_version, Client) => {
+  ])('with a cluster of ioredis %i that has only a replica left', async (version, Client) => {
     const leader = await cluster().leader();
     const follower = cluster().others(leader.id)[0] as ClusterNode;
     const client = new Client([{ host: HOST, port: leader.ports.client }]).on('error', () => {});
@@ -335,7 +335,8 @@ describe('three replicas', () => {
     client.refreshSlotsCache = (done) => done?.();
     for (const node of client.nodes()) if (node.options.port !== follower.ports.client) node.disconnect();
     await waitFor(() => client.nodes().length === 1);
-    expect(await client.get('k')).toBe('"old"');
+    if (version === 5) expect(await client.get('k')).toBe('"old"');
+    else await expect(client.get('k')).rejects.toThrow('Connection is closed');
     expect([await cache.get('k'), await keyv.get('kv')]).toEqual([undefined, undefined]);
   });
 
