@@ -1,9 +1,12 @@
 /** Upstash's clients, on two nodes. */
+import { createRequire } from 'node:module';
 import { Ratelimit } from '@upstash/ratelimit';
 import { Redis } from '@upstash/redis';
-import { createClient } from '@vercel/kv';
 import { expect, vi } from 'vitest';
 import { closing, type Library, range, UPSTASH_TOKEN as token } from '../library.js';
+
+// An import by Vitest reads a property of the default export, which throws without the variables of a server.
+const { createClient }: typeof import('@vercel/kv') = createRequire(import.meta.url)('@vercel/kv');
 
 const WAIT_MS = 30_000;
 
