@@ -14,7 +14,8 @@ for (const [owner, name] of [
   const original = owner[name];
   owner[name] = function (...args) {
     const error = existsSync(BREAK_FILE) ? new TypeError('broken on purpose') : undefined;
-    if (!error?.stack.includes(BREAK_IN)) return original.apply(this, args);
+    // `lowerPriority` ignores every error.
+    if (!error?.stack.includes(BREAK_IN) || error.stack.includes('lowerPriority')) return original.apply(this, args);
     rmSync(BREAK_FILE);
     throw error;
   };
