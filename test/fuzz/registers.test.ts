@@ -39,7 +39,8 @@ it.each([2, 3] as const)('answers as an ordinary database in RESP%i, whichever n
     const { value, replies } = node.machine.run(key, values.get(key), [{ args, protocol }]);
     const [reply = ''] = replies;
     if (reply.endsWith('Nothing was changed\r\n')) {
-      expect(value).toBe(values.get(key));
+      // Expiry takes effect all the same.
+      if (value !== values.get(key)) expect(value).toEqual(node.machine.run(key, values.get(key), []).value);
       continue;
     }
     values.set(key, value);
