@@ -76,7 +76,9 @@ export class Requests {
       ]);
       return this.#some(6, make);
     });
-    return random.chance(0.05) ? ['CLIENT REPLY OFF', ...lines, 'CLIENT REPLY ON'] : lines;
+    if (!random.chance(0.05)) return lines;
+    // A subscriber in RESP2 may not call CLIENT, so it could never turn its replies on again.
+    return ['CLIENT REPLY OFF', ...lines.filter((line) => !/^(SUBSCRIBE|HELLO 2)/.test(line)), 'CLIENT REPLY ON'];
   }
 
   #some(most: number, make: () => string[]): string[] {
