@@ -6,6 +6,8 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { InProcessClient } from '../../dist/acceptor/clients/in-process/client.js';
 import { InProcessConnection } from '../../dist/acceptor/clients/in-process/connection.js';
+import { invalidationText } from '../../dist/acceptor/clients/tracking/tracking.js';
+import { Output } from '../../dist/acceptor/connection/output.js';
 import { atOnce } from '../../dist/acceptor/scheduling/slices.js';
 import { freePort } from '../support/free-port.js';
 import { type Mode, Racers, type Requests, send } from '../support/racers.js';
@@ -287,6 +289,38 @@ describe.each(MODES)('with %j', (mode) => {
     }
   });
 
+  it.each(['ON', 'ON BCAST'])('sends an invalidation ahead of long replies, with tracking %s', async (how) => {
+    const items = Array.from({ length: 30_000 }, (_, i) => `item ${i}`);
+    await send(control, [
+      ['MSET', 'k', 'old', '{k}long', 'x'.repeat(2 ** 20), '{k}short', 'x'.repeat(1000)],
+      ['DEL', '{k}list'],
+      ['RPUSH', '{k}list', ...items],
+    ]);
+    const socket = open();
+    for (const line of ['HELLO 3', `CLIENT TRACKING ${how}`]) await ask(socket, line);
+    let text = '';
+    socket.on('data', (bytes) => (text += bytes));
+    const range = 'LRANGE {k}list 0 -1\r\n';
+    for (const before of ['', range]) {
+      for (const after of ['GET {k}long\r\n', range, 'GET {k}short\r\n'.repeat(200)]) {
+        await ask(socket, 'GET k');
+        text = '';
+        socket.write(`${before}SET k old GET\r\n${after}ECHO last\r\n`);
+        await waitFor(() => text.includes('last'));
+        const upToLongReply = text.slice(0, text.indexOf('old') + 9000);
+        expect(upToLongReply.includes('$1\r\nk\r\n'), `${before}${after.slice(0, 12)}`).toBe(true);
+        const replies = text.replaceAll(invalidationText(['k'], true), '');
+        const value = (length: number) => `$${length}\r\n${'x'.repeat(length)}\r\n`;
+        const expected = `${before}$3\r\nold\r\n${after}$4\r\nlast\r\n`
+          .replaceAll(range, () => String(request(...items)))
+          .replaceAll('GET {k}long\r\n', () => value(2 ** 20))
+          .replaceAll('GET {k}short\r\n', () => value(1000));
+        expect(replies === expected, 'the replies are whole').toBe(true);
+        expect(/\nk\r\n(\$\d+\r\n)?item|x>2/.test(text), 'a push is inside a reply').toBe(false);
+      }
+    }
+  });
+
   async function checkInvalidation(how: string, tamper = () => {}): Promise<void> {
     const socket = open();
     for (const line of ['HELLO 3', `CLIENT TRACKING ${how}`]) await ask(socket, line);
@@ -344,7 +378,12 @@ describe.each(MODES)('with %j', (mode) => {
     });
 
     it.runIf(mode === MODES[0])('an invalidation that trails the reply', () =>
-      fails(checkInvalidation('ON', () => vi.spyOn(s.server.parts.posts, 'flush').mockImplementation(() => {}))),
+      fails(
+        checkInvalidation('ON', () => {
+          vi.spyOn(Output.prototype, 'hold').mockImplementation(() => {});
+          vi.spyOn(s.server.parts.posts, 'flush').mockImplementation(() => {});
+        }),
+      ),
     );
   });
 });

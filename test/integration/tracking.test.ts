@@ -219,4 +219,21 @@ describe('the cache of node-redis', () => {
     await writer.set('k', '2');
     await waitFor(async () => (await reader.get('k')) === '2');
   });
+
+  it.each([{}, { 'io-threads': 2, 'io-threads-min-clients': 0 }, { appendonly: 'yes', shards: 4 }])(
+    "has no old value after the client's own write, also among long replies, with %j",
+    async (options) => {
+      const { port } = await guards.start(options);
+      const client = createClient({ RESP: 3, socket: { port, host: '127.0.0.1' }, clientSideCache: {} });
+      guards.later(() => client.destroy());
+      await client.connect();
+      await client.set('long', 'x'.repeat(300_000));
+      for (let i = 0; i < 300; i++) {
+        await client.get('k');
+        const written = client.set('k', i).then(() => client.get('k'));
+        await Promise.all([written, i % 3 === 0 && client.sendCommand(['GET', 'long'])]);
+        expect(await written).toBe(String(i));
+      }
+    },
+  );
 });

@@ -200,6 +200,7 @@ export class Clients {
     // The socket reports its close later. No input may be framed meanwhile, because it would have no client.
     connection.wait(CLOSING);
     connection.beforeSend?.();
+    connection.releaseOutput();
     connection.socket.uncork?.();
     connection.socket.destroy();
     this.closed(connection);

@@ -738,6 +738,16 @@ class ClientConnection {
     for (const piece of pieces) this.#pushes.addPiece(piece);
   }
 
+  /** Adds a push to held output, at a place where no reply was partly sent. See `Output.insert`. */
+  insertPush(at: number, push: Buffer): void {
+    this.#output.insert(at, push);
+  }
+
+  /** Ends `output.hold`. */
+  releaseOutput(): void {
+    this.#output.release();
+  }
+
   /**
    * Closes the connection once the current reply is sent. Further input is read and discarded, because the client may
    * take no reply before it has written all.

@@ -38,7 +38,7 @@ interface LongValue {
 export type OutputState = UnreadWatch &
   Pick<
     Output,
-    'pending' | 'buffered' | 'withheld' | 'pieces' | 'isLate' | 'isDrained' | 'whenDrained' | 'delay' | 'lose'
+    'pending' | 'buffered' | 'withheld' | 'pieces' | 'isLate' | 'isDrained' | 'whenDrained' | 'delay' | 'lose' | 'hold'
   >;
 
 export class Output {
@@ -54,6 +54,7 @@ export class Output {
   readonly #outbox = new Outbox();
   /** The socket has retained a slab range since the last `flushPosts`. */
   #keepsSlab = false;
+  #isHeld = false;
   #ending = false;
   #pumping = false;
   /** Bytes that count against the next run of the pump, which may be in the iteration that wrote them. */
@@ -104,19 +105,46 @@ export class Output {
   stalledSince = 0;
   aboveSince = 0;
 
+  /** Queues all output until `release`. Meanwhile no chunk leaves the queue, so a value of `pieces` marks a place in it. */
+  hold(): void {
+    this.#isHeld = true;
+  }
+
+  /** Adds a chunk to held output, at a place that `pieces` has marked. Does nothing if no output follows that place. */
+  insert(at: number, bytes: Buffer): void {
+    if (at >= this.#waiting.length) return;
+    this.#waiting.splice(at, 0, bytes);
+    this.#waitingBytes += bytes.length;
+  }
+
+  /** Sends the held output, as far as possible in one write. */
+  release(): void {
+    if (!this.#isHeld) return;
+    if (this.#outbox.size !== 0) this.#sendPosts();
+    this.#isHeld = false;
+    if (this.#waiting.length === 0) return;
+    this.#socket.cork?.();
+    this.#pump();
+    this.#socket.uncork?.();
+  }
+
+  get #mustQueue(): boolean {
+    return this.#waiting.length !== 0 || this.#isHeld;
+  }
+
   /** Sends a copy of the bytes. */
   write(from: Uint8Array, start: number, length: number): void {
     if (length === 0) return;
     if (this.#outbox.size !== 0) this.#sendPosts();
-    if (this.#waiting.length === 0) this.#pool.write(this.#socket, from, start, length);
-    else this.#enqueue(copyOf(from, start, start + length), length);
+    if (this.#mustQueue) this.#enqueue(copyOf(from, start, start + length), length);
+    else this.#pool.write(this.#socket, from, start, length);
   }
 
   /** Sends a buffer without copying. It must not change afterwards. */
   writeBuffer(bytes: Buffer): void {
     if (bytes.length === 0) return;
     if (this.#outbox.size !== 0) this.#sendPosts();
-    if (this.#waiting.length === 0 && this.pending + bytes.length <= CHUNK_BYTES) {
+    if (!this.#mustQueue && this.pending + bytes.length <= CHUNK_BYTES) {
       this.#socket.write(bytes);
       return;
     }
@@ -143,7 +171,7 @@ export class Output {
     const { from, start, end, references } = part;
     let at = start;
     let sent = 0;
-    for (let writes = 0; writes < PUMP_MAX / WRITE_MAX && this.pending === 0; writes++) {
+    for (let writes = 0; writes < PUMP_MAX / WRITE_MAX && this.pending === 0 && !this.#isHeld; writes++) {
       const ranges: ByteRange[] = [];
       for (let room = WRITE_MAX; sent < references.length; sent++) {
         const reference = references[sent] as PlacedReference;
@@ -195,7 +223,7 @@ export class Output {
   /** `group` is a single chunk, or has at most WRITE_MAX bytes. */
   #writeGroup(group: readonly (Buffer | Reference)[]): void {
     const isCurrent = (piece: Buffer | Reference) => Buffer.isBuffer(piece) || piece.epoch === piece.keeper.epoch;
-    if (group.length < 2 || this.#waiting.length !== 0 || this.pending >= COPY_AT_ONCE || !group.every(isCurrent)) {
+    if (group.length < 2 || this.#mustQueue || this.pending >= COPY_AT_ONCE || !group.every(isCurrent)) {
       for (const piece of group) {
         if (Buffer.isBuffer(piece)) this.writeBuffer(piece);
         else this.writeReference(piece);
@@ -215,9 +243,9 @@ export class Output {
     return isFirst;
   }
 
-  /** Sends an immutable buffer. Returns false without sending if output is pending or ending. */
+  /** Sends an immutable buffer. Returns false without sending if output is pending, held or ending. */
   sendAtOnce(bytes: Buffer): boolean {
-    if (this.#ending || this.pending !== 0) return false;
+    if (this.#ending || this.#isHeld || this.pending !== 0) return false;
     this.#socket.write(bytes);
     return true;
   }
@@ -231,7 +259,7 @@ export class Output {
   }
 
   #sendPosts(): void {
-    if (this.#waiting.length !== 0) {
+    if (this.#mustQueue) {
       for (const piece of this.#outbox.take(true)) this.#enqueue(piece, piece.length);
       return;
     }
@@ -268,6 +296,7 @@ export class Output {
   /** Moves queued output to the socket, until its buffer is full or this iteration's budget is spent. */
   readonly #pump = (): void => {
     this.#pumping = false;
+    if (this.#isHeld) return;
     const enough = this.#waitingBytes - PUMP_MAX + this.#writtenAhead;
     this.#writtenAhead = 0;
     while (this.#waiting.length !== 0 && this.#socket.writableLength < CHUNK_BYTES) {

@@ -54,6 +54,11 @@ export const HOLDING: u32 = 3;
 type Stop = u64;
 
 @inline
+export function stopAt(frame: usize, frames: u32, cause: u32): Stop {
+  return <u64>frame | (<u64>frames << 32) | (<u64>cause << 48);
+}
+
+@inline
 export function stopFrame(stop: Stop): usize {
   return <usize>stop;
 }
@@ -216,7 +221,7 @@ export function runFrames(frame: usize, frames: u32, flags: u32, isPrefetched: b
   }
   if (!isPrefetched) forgetNames();
   countFrames(first, before - frames);
-  return <u64>frame | (<u64>frames << 32) | (<u64>cause << 48);
+  return stopAt(frame, frames, cause);
 }
 
 @inline

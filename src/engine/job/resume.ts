@@ -8,7 +8,7 @@ import { enterFrame, freeze } from "../command/context";
 import { outOfMemory } from "../command/errors";
 import {
   AREA_FULL, closeGathered, closeRecord, dropExternals, dropRecord, ENDED, framesLeft, HOLDING, openRecord, runFrames,
-  stopCause, stopFrame,
+  stopAt, stopCause, stopFrame,
 } from "../command/execute";
 import { isWrite } from "../command/logged";
 import { compressAfterRun } from "../compression/schedule";
@@ -21,8 +21,10 @@ import {
   FRAME_SIZE,
 } from "../layout/batch";
 import { ENDED_FRAME, ENDED_FRAME_SIZE } from "../layout/memory";
+import { NOTE_READ } from "../layout/note";
 import { GATHER_HEADER, REPLY_LAST, REPLY_PART, REPLY_READY } from "../layout/reply";
 import { STAT_COMMANDS } from "../layout/stats";
+import { hasListeners } from "../notify";
 import { payIndexDebt } from "../search/indexer";
 import { state } from "../state";
 import { count } from "../stats";
@@ -131,7 +133,9 @@ function resumeBatch(entry: Suspended, record: usize, areaEnd: usize): u32 {
     }
   }
   const frames = entry.frames;
-  const stop = runFrames(entry.frame, frames, flags);
+  // While clients track keys, a job's reply ends its record, so that an invalidation fits in before the next reply.
+  const endsRecord = answered != 0 && frames != 0 && hasListeners(NOTE_READ);
+  const stop = endsRecord ? stopAt(entry.frame, frames, AREA_FULL) : runFrames(entry.frame, frames, flags);
   const cause = stopCause(stop);
   const restFrame = stopFrame(stop);
   const restFrames = framesLeft(stop);

@@ -7,7 +7,8 @@ import type { Answering, Connection } from '../../connection/connection.js';
 import { type BlockAllocator, LongText } from '../../connection/long-text.js';
 
 const CHUNK_BYTES = 8 * 1024;
-const OWN_BYTES_MAX = 64 * 1024;
+/** The most bytes of invalidations that are repeated. */
+export const OWN_BYTES_MAX = 64 * 1024;
 
 /** Consecutive messages that wait for the same reply. */
 interface Run {
@@ -32,11 +33,11 @@ export class InvalidationQueue {
     this.#allocator = allocator;
   }
 
-  /** The waiting messages about the client's own writes, or null if they are too many to repeat. */
-  get own(): string | null {
+  /** The waiting messages about the client's own writes. Above OWN_BYTES_MAX, some may be missing. */
+  get own(): string {
     let text = '';
     for (const { own } of this.#runs) text += own;
-    return text.length > OWN_BYTES_MAX ? null : text;
+    return text;
   }
 
   add(message: string, after: Answering, isOwn: boolean): void {

@@ -6,8 +6,9 @@
  * that the client had in flight at the time are answered.
  *
  * Nor may it trail the reply to the client's own write, or the client could read the old value from its cache. So a
- * tracking client's output leaves in one write at the end of the turn. While such an invalidation is queued behind later
- * requests, each of these writes has a copy of it, because it is not known which reply is that of the write.
+ * tracking client's output is held, and leaves in one write at the end of the turn. It is not known which reply is that
+ * of the client's write. So while such an invalidation is queued behind later requests, each turn's output ends with a
+ * copy of it. Output that the client may not get in one read also begins with a copy.
  */
 
 import { CLASS_CHANGES, CLASS_TRACKING, NOTE_ALL_OUTDATED, NOTE_READ } from '../../../engine/layout/note.js';
@@ -22,7 +23,7 @@ import type { Steps } from '../../scheduling/slices.js';
 import type { Client } from '../client.js';
 import type { TrackingMode, TrackingState } from '../tracking-state.js';
 import { Prefixes } from './prefixes.js';
-import { InvalidationQueue } from './queue.js';
+import { InvalidationQueue, OWN_BYTES_MAX } from './queue.js';
 import { TrackingTable } from './table.js';
 
 const PUSH_HEAD = `>2\r\n${bulk('invalidate')}`;
@@ -34,6 +35,11 @@ export function invalidationText(keys: Keys, isResp3: boolean): string {
   const none = isResp3 ? '_\r\n' : '$-1\r\n';
   const list = keys === null ? none : `*${keys.length}\r\n${keys.map(bulk).join('')}`;
   return head + list;
+}
+
+/** Invalidations that are too many to repeat become one for all keys. */
+function repeated(invalidations: string): string {
+  return invalidations.length > OWN_BYTES_MAX ? invalidationText(null, true) : invalidations;
 }
 
 function brokenRedirectText(client: number): string {
@@ -60,6 +66,18 @@ export interface TrackingOptions {
   readonly onClasses: () => void;
 }
 
+/** A client's output of the current turn. */
+interface Held {
+  /** Where its first whole reply begins, as a value of `output.pieces`. Undefined while there is none. */
+  start: number | undefined;
+  /** The bytes of its invalidations. */
+  pushed: number;
+  /** Those about the client's own writes. It stops growing above OWN_BYTES_MAX. */
+  own: string;
+}
+
+/** A client gets this many bytes in one read: they fit into one TLS record, and into TCP's initial window. */
+const ONE_READ_BYTES = 8 * 1024;
 /** About 1 GB. */
 const KEYS_MAX = 16_000_000;
 const KEYS_PER_STEP = 64;
@@ -73,8 +91,9 @@ export class Tracking implements NoteReader {
   readonly #table = new TrackingTable();
   readonly #prefixes = new Prefixes();
   #scheduled = false;
-  /** The clients with traffic in this turn, and whether each has output. */
-  readonly #corked = new Map<Client, boolean>();
+  /** The clients with traffic in this turn. */
+  readonly #held = new Map<Client, Held>();
+  #isReleaseDue = false;
 
   constructor(options: TrackingOptions) {
     this.#options = options;
@@ -105,7 +124,7 @@ export class Tracking implements NoteReader {
     }
     this.#clients.set(client.id, client);
     client.connection.onAnswered = () => this.#sendQueued(client, queue);
-    client.connection.onTraffic = (isOutput) => this.#cork(client, isOutput);
+    client.connection.onTraffic = (isOutput) => this.#hold(client, isOutput);
     this.#options.onClasses();
   }
 
@@ -121,28 +140,39 @@ export class Tracking implements NoteReader {
     this.#options.onClasses();
   }
 
-  #cork(client: Client, isOutput: boolean): void {
-    const hasOutput = this.#corked.get(client);
-    if (this.#corked.size === 0) setImmediate(this.#uncork);
-    if (hasOutput === undefined) client.connection.socket.cork?.();
-    if (hasOutput !== true) this.#corked.set(client, isOutput);
+  #hold(client: Client, isOutput: boolean): void {
+    const { connection } = client;
+    let held = this.#held.get(client);
+    if (held === undefined) {
+      if (!this.#isReleaseDue) setImmediate(this.#release);
+      this.#isReleaseDue = true;
+      held = { start: undefined, pushed: 0, own: '' };
+      this.#held.set(client, held);
+      connection.output.hold();
+    }
+    if (isOutput && !connection.isAmidReply) held.start ??= connection.output.pieces;
   }
 
   /** The posts go first, since some are for the target of a redirect. */
-  readonly #uncork = (): void => {
-    for (const [client, hasOutput] of this.#corked) if (hasOutput) this.#copyOwn(client);
+  readonly #release = (): void => {
+    this.#isReleaseDue = false;
     this.#options.posts.flush();
-    for (const { connection } of this.#corked.keys()) connection.socket.uncork?.();
-    this.#corked.clear();
+    // A release may cause further output, which belongs to the next turn.
+    for (const [client, held] of [...this.#held]) {
+      this.#copyOwn(client, held);
+      this.#held.delete(client);
+      client.connection.releaseOutput();
+    }
   };
 
-  #copyOwn(client: Client): void {
+  #copyOwn(client: Client, { start, pushed, own }: Held): void {
     const { connection } = client;
-    const own = this.#queues.get(client)?.own;
-    if (own === undefined || own === '' || !this.#options.isResp3(client)) return;
-    // Amid a reply, the copies would only pile up until its end.
-    if (connection.isAmidReply || connection.endsAfterReply) return;
-    this.#push(client, own ?? invalidationText(null, true));
+    const queued = this.#queues.get(client)?.own;
+    if (start === undefined || queued === undefined || !this.#options.isResp3(client)) return;
+    const { isAmidReply, endsAfterReply, output } = connection;
+    const isLong = isAmidReply || output.pending - pushed > ONE_READ_BYTES;
+    if (isLong && own + queued !== '') connection.insertPush(start, Buffer.from(repeated(own + queued), 'latin1'));
+    if (queued !== '' && !isAmidReply && !endsAfterReply) this.#push(client, repeated(queued));
   }
 
   note({ event, connection, key }: KeyNote): void {
@@ -209,7 +239,7 @@ export class Tracking implements NoteReader {
     const behind = client.connection.answering;
     if (state.redirect !== 0) this.#sendToRedirect(client, state, keys);
     else if (behind !== undefined) this.#queues.get(client)?.add(invalidationText(keys, true), behind, isOwn);
-    else this.#sendToSelf(client, keys);
+    else this.#sendToSelf(client, keys, isOwn);
   }
 
   #sendQueued(client: Client, queue: InvalidationQueue): void {
@@ -221,12 +251,23 @@ export class Tracking implements NoteReader {
       }
       if (run.chunks !== undefined) connection.pushPieces(run.chunks.end());
       this.#push(client, run.recent);
+      this.#notePushed(client, run.bytes, run.own);
     }
   }
 
   /** RESP2 has no push messages, so a RESP2 client gets nothing. */
-  #sendToSelf(client: Client, keys: Keys): void {
-    if (this.#options.isResp3(client)) this.#push(client, invalidationText(keys, true));
+  #sendToSelf(client: Client, keys: Keys, isOwn: boolean): void {
+    if (!this.#options.isResp3(client)) return;
+    const text = invalidationText(keys, true);
+    this.#push(client, text);
+    this.#notePushed(client, text.length, isOwn ? text : '');
+  }
+
+  #notePushed(client: Client, bytes: number, own: string): void {
+    const held = this.#held.get(client);
+    if (held === undefined) return;
+    held.pushed += bytes;
+    if (held.own.length <= OWN_BYTES_MAX) held.own += own;
   }
 
   #sendToRedirect(client: Client, state: TrackingState, keys: Keys): void {

@@ -23,11 +23,12 @@ it("has a copy of the messages about the client's own writes while they wait", (
   expect([queue.takeDue()?.recent, queue.own]).toEqual(['cd', '']);
 });
 
-it('gives up the copy above 64 KiB', () => {
+it('stops the copy above 64 KiB', () => {
   const { queue } = open();
   for (let i = 0; i < 64; i++) queue.add('x'.repeat(1024), 1, true);
   expect(queue.own).toHaveLength(64 * 1024);
   queue.add('x', 1, true);
-  expect(queue.own).toBeNull();
+  queue.add('y', 1, true);
+  expect(queue.own).toHaveLength(64 * 1024 + 1);
   queue.drop();
 });
