@@ -1,5 +1,5 @@
 /** The section of docs/performance.md about the disk cache. */
-import { ADDED_MEMORY, DELAY_MS, EXTSTORE, HIT_P90, MEAN_MISSES, NO_FILE, SLOW_DISK } from '../disk/rows.js';
+import { ADDED_MEMORY, DELAY_MS, EXTSTORE, HIT_P90, NO_FILE, SLOW_DISK } from '../disk/rows.js';
 import { OURS } from '../support/contestants.js';
 import { formatNumber } from '../support/format.js';
 import { figureOf, medianOf, type Stored } from './measured.js';
@@ -13,27 +13,18 @@ const USES = {
 
 export function diskSection({ disk }: Stored): string {
   if (disk === undefined) return '';
-  const traces = disk.metrics.filter(({ id }) => /^trace\/.*\/misses$/.test(id) || id === MEAN_MISSES);
   const perValues = (cell: (part: string) => string): string[] => ['random', 'real'].map(cell);
   const ratios = (id: string): string[] =>
     perValues((part) => againstCell(figureOf(disk, `${part}/${id}`, OURS, EXTSTORE)));
   const pair = (id: string): string =>
     [OURS, EXTSTORE].flatMap((server) => valueCell(disk, id, server) || []).join(' against ');
   const slow = againstCell(figureOf(disk, HIT_P90, SLOW_DISK, OURS));
+  const gain = againstCell(figureOf(disk, 'random/misses', OURS, NO_FILE));
   const added = medianOf(disk, ADDED_MEMORY);
   return introduced(
     `## The disk cache
 
-The file has eight times \`maxmemory\`, and its writes have no limit ([method](methods.md#the-disk-cache)). The traces are not
-in the repository. Without them, \`npm run bench -- disk\` repeats all but the first table.`,
-    tableOf(
-      ['trace, `maxmemory`', 'miss ratio, against no file', 'written per lookup'],
-      traces.map(({ id, label }) => [
-        label,
-        againstCell(figureOf(disk, id, OURS, NO_FILE)),
-        valueCell(disk, id.replace(/misses$/, 'written')),
-      ]),
-    ),
+The file has eight times \`maxmemory\`, and its writes have no limit ([method](methods.md#the-disk-cache)).`,
     tableOf(
       ['against memcached with extstore, at equal limits', 'random values', 'JSON and HTML'],
       [
@@ -44,6 +35,7 @@ in the repository. Without them, \`npm run bench -- disk\` repeats all but the f
       ],
     ),
     paragraphs(
+      gain && `With random values, the miss ratio is ${gain} that without a file.`,
       slow &&
         `While every read of the file takes ${DELAY_MS} ms, the p90 of hits in memory is ${slow} that with a quick disk.`,
       added === undefined ? '' : `The file adds ${formatNumber(added)} MiB to the resident memory.`,

@@ -5,8 +5,6 @@ export interface Part {
   readonly command: string;
   /** Further arguments, except in a smoke run. */
   readonly size?: string;
-  /** It runs on the current LTS of Node.js, whichever runs bench:figures. */
-  readonly isOnLts?: boolean;
 }
 
 /**
@@ -21,9 +19,9 @@ const OF_ONE_NODE = {
   'real-text': { ...REAL, command: `${REAL.command} --values packages` },
   'real-log': REAL_LOG,
   curve: { command: 'cache --curve' },
-  disk: { command: 'disk', size: '--traces .cache/traces' },
+  disk: { command: 'disk --only random,real,slow' },
   requests: { command: 'requests --rows plain,log', size: '--requests 64000' },
-  threads: { command: 'threads', size: '--rounds 3 --requests 50000', isOnLts: true },
+  threads: { command: 'threads', size: '--rounds 3 --requests 50000' },
   shards: { command: 'shards' },
   protocols: {
     command: 'protocols --only memcached,http/keys',

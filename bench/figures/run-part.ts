@@ -1,11 +1,9 @@
 /** Runs the benchmark of a part in a process of its own, which prints its usual report. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-// @ts-expect-error scripts are plain JavaScript
-import { LTS, programOf } from '../../scripts/ci/node-versions.mjs';
 import { onEnd } from '../../test/support/child.js';
 import { commitText } from '../support/machine.js';
 import type { JsonReport } from '../support/report.js';
@@ -14,12 +12,7 @@ import { type Measured, measuredOf } from './measured.js';
 import type { Options } from './options.js';
 import type { Part } from './parts.js';
 
-export async function runPart(
-  { command, size = '', isOnLts }: Part,
-  { smoke, ports, note }: Options,
-): Promise<Measured> {
-  const node: string = isOnLts ? programOf(LTS) : process.execPath;
-  if (!existsSync(node)) throw new Error(`Node.js ${LTS} is not installed (npm run nodes)`);
+export async function runPart({ command, size = '' }: Part, { smoke, ports, note }: Options): Promise<Measured> {
   // Taken first: the checkout may change while the servers run.
   const commit = commitText();
   const directory = mkdtempSync(join(tmpdir(), 'ringshard-figures-'));
@@ -28,7 +21,7 @@ export async function runPart(
   const common = Object.entries({ json: file, ports, note }).flatMap(([name, value]) =>
     value ? [`--${name}`, value] : [],
   );
-  const child = spawn(node, ['--import', 'tsx', `bench/${folder}/main.ts`, ...args, ...common], {
+  const child = spawn(process.execPath, ['--import', 'tsx', `bench/${folder}/main.ts`, ...args, ...common], {
     cwd: ROOT,
     stdio: 'inherit',
   });

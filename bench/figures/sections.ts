@@ -314,7 +314,6 @@ Without a pipeline the client is often the limit, and CPU time then says more th
 a server. The process that a peer forks to rewrite its log counts only in the real cache.
 
 ${machineText(Object.values(stored))}
-The newer Node.js runs only the section on I/O threads.
 
 [The methods](methods.md) say how to run each section's command. \`bench/figures/<part>.json\` has a part's samples, settings,
 machine, date and commit.`;

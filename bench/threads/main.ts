@@ -2,8 +2,6 @@
  * `npm run bench -- threads`: what an I/O thread takes off the main thread, and a projection from that. See `--help`.
  */
 import { writeFileSync } from 'node:fs';
-// @ts-expect-error scripts are plain JavaScript
-import { MAJORS, programOf } from '../../scripts/ci/node-versions.mjs';
 import { makeCertificates } from '../support/certificates.js';
 import { countText, formatWithUnit } from '../support/format.js';
 import { commitText } from '../support/machine.js';
@@ -14,12 +12,11 @@ import { rotated } from '../support/rounds.js';
 import { runBenchmark } from '../support/run.js';
 import { redisCommand, withServers } from '../support/servers.js';
 import { spreadOf } from '../support/statistics.js';
-import { commandOn, IO_THREADS, measureCeiling, throughSockets, warmUp } from './measure.js';
+import { IO_THREADS, measureCeiling, oneShard, throughSockets, warmUp } from './measure.js';
 import { COMMAND_LINE } from './options.js';
 import { CORES, type Costs, MODEL, projectedRate, projectionChart } from './projection.js';
 import SHAPE from './shape.json' with { type: 'json' };
 
-const NODE: number = MAJORS.at(-1);
 const QUANTITIES = { main: 'main thread', all: 'all threads', kernel: 'main thread, in the kernel' } as const;
 type Quantity = keyof typeof QUANTITIES;
 const THREADS = { without: 1, with: IO_THREADS } as const;
@@ -46,7 +43,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     ['TLS', secure, { tlsAuthority }],
   ] as const) {
     const ours = Object.entries(THREADS).map(([name, count]) =>
-      commandOn(programOf(NODE), name, ['--io-threads', String(count), ...more]),
+      oneShard(name, ['--io-threads', String(count), ...more]),
     );
     const valkey = peers.redisPeers.filter(({ name }) => name === 'valkey').map((peer) => redisCommand(peer, more));
     await withServers([...valkey, ...ours], async (servers) => {
@@ -70,7 +67,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       }
     });
   }
-  for (const [round, { without, saturated }] of (await measureCeiling(programOf(NODE), rounds, requests)).entries()) {
+  for (const [round, { without, saturated }] of (await measureCeiling(rounds, requests)).entries()) {
     const group = 'CPU time per GET, if a thread without sockets saturates the main thread';
     const info = { id: 'saturated/main', group, label: QUANTITIES.main, unit: 'us' } as const;
     metrics.add(info, 'without', round, without.main);
@@ -84,7 +81,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   publish(
     COMMAND_LINE,
     {
-      setup: `${countText(rounds, 'round')} of ${countText(requests, 'request')} by redis-benchmark; ${SHAPE.connections} connections, no pipeline; ringshard on Node.js ${NODE}`,
+      setup: `${countText(rounds, 'round')} of ${countText(requests, 'request')} by redis-benchmark; ${SHAPE.connections} connections, no pipeline`,
       peers,
       metrics,
       columns: [
@@ -102,6 +99,6 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     ({ title, alone, main, io }) =>
       `${title}: ${alone.toFixed(1)} us without I/O threads; with them ${main.toFixed(1)} us on the main thread and ${io.toFixed(1)} us on the others.`,
   );
-  const origin = `Measured by npm run bench -- threads at commit ${commitText()}, on Node.js ${NODE}.`;
+  const origin = `Measured by npm run bench -- threads at commit ${commitText()}, on Node.js ${process.version}.`;
   writeFileSync(chart, projectionChart(costs, [...MODEL, ...inputs, origin]));
 });

@@ -52,7 +52,7 @@ async function awaitHits(control: RespClient, count: number): Promise<number> {
     if (hits >= count) return hits;
     await sleep(POLL_MS);
   }
-  throw new Error('the feeder does not run: I/O threads need Node.js 24.20 or later');
+  throw new Error('the feeder does not run on an I/O thread');
 }
 
 /** The main thread's microseconds per GET in a server with feeder.mjs. `control` is its only other client. */
@@ -68,9 +68,8 @@ async function saturated({ port, pid }: RunningServer, control: RespClient, requ
   return (after.ns - before.ns) / 1000 / (last - first);
 }
 
-/** ringshard with one shard, run by the Node.js program `node`. */
-export function commandOn(node: string, name: string, flags: readonly string[], nodeOptions?: string[]): ServerCommand {
-  return { ...ringshardCommand(name, ['--shards', '1', '--http-port', '0', ...flags], nodeOptions), file: node };
+export function oneShard(name: string, flags: readonly string[], nodeOptions?: string[]): ServerCommand {
+  return ringshardCommand(name, ['--shards', '1', '--http-port', '0', ...flags], nodeOptions);
 }
 
 export interface CeilingRound {
@@ -81,12 +80,12 @@ export interface CeilingRound {
   readonly saturated: number;
 }
 
-/** `node` is a Node.js program that has I/O threads. A round of 100,000 requests takes up to six seconds. */
-export function measureCeiling(node: string, rounds = 4, requests = 100_000): Promise<CeilingRound[]> {
+/** A round of 100,000 requests takes up to six seconds. */
+export function measureCeiling(rounds = 4, requests = 100_000): Promise<CeilingRound[]> {
   const commands = [
-    commandOn(node, 'without', ['--io-threads', '1']),
-    commandOn(node, 'defaults', ['--io-threads', String(IO_THREADS)]),
-    commandOn(node, 'saturated', ['--io-threads', '2', '--io-threads-min-clients', '1000'], ['--require', FEEDER]),
+    oneShard('without', ['--io-threads', '1']),
+    oneShard('defaults', ['--io-threads', String(IO_THREADS)]),
+    oneShard('saturated', ['--io-threads', '2', '--io-threads-min-clients', '1000'], ['--require', FEEDER]),
   ];
   return withServers(commands, async (servers) => {
     const [without, defaults, fed] = servers as [RunningServer, RunningServer, RunningServer];

@@ -5,7 +5,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:threads',
     about:
-      'CPU time per GET by thread, with and without I/O threads and saturated, and the rate that this projects for more cores. Requires Linux, redis-benchmark and `npm run nodes`.',
+      'CPU time per GET by thread, with and without I/O threads and saturated, and the rate that this projects for more cores. Requires Linux and redis-benchmark.',
     example: '--chart docs/cores.svg',
   },
   {

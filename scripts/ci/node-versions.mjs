@@ -2,8 +2,6 @@
 import { fileURLToPath } from 'node:url';
 
 export const MAJORS = [20, 22, 24, 26];
-/** The newest of them with long-term support. */
-export const LTS = 26;
 
 /** The npm package with this platform's Node.js binary. */
 export const PACKAGE = `node-${process.platform}-${process.arch}`;

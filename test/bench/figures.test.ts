@@ -1,13 +1,10 @@
 /** Smoke test of bench:figures. test/unit/project/figures.test.ts checks the documents. */
 
-import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { documentsOf } from '../../bench/figures/documents.js';
 import { loadStored } from '../../bench/figures/files.js';
 import type { Stored } from '../../bench/figures/measured.js';
 import { PARTS, type Part } from '../../bench/figures/parts.js';
-// @ts-expect-error scripts are plain JavaScript
-import { LTS, programOf } from '../../scripts/ci/node-versions.mjs';
 import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench } from './run-bench.js';
 
@@ -31,6 +28,6 @@ it.runIf(IS_THOROUGH)('the parts fill their rows, and a smoke run stores nothing
   expect(page.match(/^\| [^|]*JSON[^|]* \| [\d.,]+ ms/gm)).toHaveLength(4);
 });
 
-it.runIf(IS_THOROUGH && existsSync(programOf(LTS)))('a part runs on the LTS', { timeout: LIMIT_MS }, async () => {
-  expect(await smokePageOf('threads')).toContain(`Node.js v${LTS}.`);
+it.runIf(IS_THOROUGH)('the part on I/O threads fills its rows', { timeout: LIMIT_MS }, async () => {
+  expect(await smokePageOf('threads')).toMatch(/^\| through sockets \| [\d.]+x/m);
 });

@@ -1,15 +1,12 @@
 /** Smoke test of bench:threads, and its model. */
 
-import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { projectedRate, projectionChart } from '../../bench/threads/projection.js';
-// @ts-expect-error scripts are plain JavaScript
-import { programOf } from '../../scripts/ci/node-versions.mjs';
 import { IS_THOROUGH } from '../support/seed.js';
 import { hasRedisCli } from '../support/tls.js';
 import { LIMIT_MS, runBench } from './run-bench.js';
 
-const canRun = hasRedisCli && process.platform === 'linux' && existsSync(programOf(26));
+const canRun = hasRedisCli && process.platform === 'linux';
 
 it.runIf(IS_THOROUGH && canRun)('bench:threads measures each thread', { timeout: LIMIT_MS }, async () => {
   const { stdout, json } = await runBench('threads', ['--smoke']);
