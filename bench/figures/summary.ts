@@ -16,7 +16,7 @@ export function summaryOf(stored: Stored): string {
   compress, and ${x('real', 'misses')} with values that do not. It evicts large values first, so in that case it misses ${x('real', 'missed-bytes')} the bytes.`,
     `**[That costs CPU time and latency.](#a-real-cache)** Those two caches take ${x('real-text', 'cpu')} and ${x('real', 'cpu')} the CPU time, and their p99 is ${x('real-text', 'p99')}
   and ${x('real', 'p99')}. [A page of WordPress](#a-page-of-a-site) takes ${x('sites', 'sites/page')} the CPU time.`,
-    `**[Pipelines are faster, and single requests are not.](#one-node)** GET has ${x('requests', 'plain/GET-p16/per-second')} the throughput in pipelines of 16, and ${x('requests', 'plain/GET-p1/per-second')}
+    `**[Pipelines keep up, and single requests are slower.](#one-node)** GET has ${x('requests', 'plain/GET-p16/per-second')} the throughput in pipelines of 16, and ${x('requests', 'plain/GET-p1/per-second')}
   without them.`,
     `**[A small server is large](#memory)**, because it includes Node.js. It takes ${x('memory', 'memory/plain/0x')} the memory when it is empty, and ${x('memory', 'memory/plain/4x')}
   with millions of small keys.`,
