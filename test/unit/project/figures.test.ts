@@ -74,6 +74,6 @@ it('leads with the real cache, shows its caveats, and leaves out what is not sto
   const page = documents['docs/performance.md'];
   expect(page?.match(/(?<=^## ).*/gm)).toEqual(['A real cache', 'One node', 'Method']);
   expect(page).toContain('| **1.50x** (300 us) | 200 us | 400 us | 100 us |\n\nThe generator was late.');
-  expect(page?.match(/^- .*?\]/gm)).toEqual(['- **[Pipelines are faster, and single requests are not.]']);
+  expect(page?.match(/^- .*?\]/gm)).toEqual(['- **[Pipelines keep up, and single requests are slower.]']);
   expect(documents['README.md']).toContain('| miss ratio, with values that do not compress | **15 %** | 20 % |\n');
 });
