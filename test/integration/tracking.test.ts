@@ -152,6 +152,17 @@ describe('invalidation messages', () => {
     expect(await client.call('PING')).toBe('PONG');
   });
 
+  it('become one for all keys ahead of a long reply, if over 64 KiB would have to be repeated', async () => {
+    const client = await open();
+    const keys = Array.from({ length: 2000 }, (_, i) => `{t}${i}`);
+    await client.call('MSET', '{t}long', 'x'.repeat(100_000), ...keys.flatMap((key) => [key, 1]));
+    await track(client);
+    await client.call('MGET', ...keys);
+    client.send(Buffer.from(`DEL ${keys.join(' ')}\r\nGET {t}long\r\n`));
+    expect((await client.replies(2)).map(plain)).toContainEqual(['invalidate', null]);
+    client.close();
+  });
+
   it.each([
     ['OPTIN', 'YES', 'asked'],
     ['OPTOUT', 'NO', 'plain'],
