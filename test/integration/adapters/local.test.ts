@@ -120,6 +120,21 @@ it.each(['hold', 'break'] as const)('is dropped with its connection (%s), and co
   expect(await cache.cached('k', TAGGED, () => 'new')).toBe('new');
 });
 
+it("begins although its client's connection breaks during the handshake", async () => {
+  const link = await proxyTo(server().port);
+  link.hold();
+  const client = ioredisAt(link.port);
+  await once(client, 'connect');
+  const cache = createCache(client, LOCAL);
+  const sent = vi.spyOn(client, 'sendCommand');
+  const read = cache.cached('k', {}, () => 1);
+  await waitFor(() => sent.mock.calls.some(([{ name, args }]) => `${name} ${args}`.toUpperCase() === 'CLIENT INFO'));
+  link.reset();
+  link.clear();
+  await read;
+  await keepLocally(cache, 'k', {}, 1);
+});
+
 it('stays within its size', async () => {
   const cache = cacheAt(server().port, { local: { maxBytes: 10_000 } });
   for (let i = 0; i < 20; i++) await keepLocally(cache, `k${i}`, TAGGED, 'x'.repeat(2000));

@@ -101,20 +101,30 @@ function watchersOf(client: NodeRedis, isIoredis: boolean): Set<() => void> {
   return watchers;
 }
 
-/** Waits until the client is connected. The endpoint is up to date when `use` is called, but not a microtask later. */
-export async function withEndpoint<T>(client: object, use: (endpoint: Endpoint) => Promise<T>): Promise<T> {
+/**
+ * Waits until the client is connected. The endpoint is up to date when `use` is called, but not a microtask later. If the
+ * client reconnects or changes its database first, this resolves without that call.
+ */
+export async function withEndpoint(client: object, use: (endpoint: Endpoint) => Promise<void>): Promise<void> {
   const model = (await plainClientOf(client)) as Ioredis & NodeRedis;
   const isIoredis = 'connector' in model;
   if (!isIoredis && !Reflect.has(model, 'isPubSubActive'))
     throw new Mistake('the local cache is off, because it needs a client of ioredis or node-redis');
   const watchers = watchersOf(model, isIoredis);
-  const watcher = (): void => void watchers.delete(watcher);
+  let watcher = (): void => {};
+  // ioredis sends CLIENT during its handshake too, and never settles it if that connection breaks.
+  const changed = new Promise<undefined>((resolve) => {
+    watcher = () => {
+      watchers.delete(watcher);
+      resolve(undefined);
+    };
+  });
   watchers.add(watcher);
   const asked = Promise.all([senderOf(model)(['CLIENT', 'INFO']), credentialsOf(model)]);
-  asked.catch(watcher);
-  const [info, { username, password }] = await asked;
-  const hasChanged = !watchers.delete(watcher);
-  if (hasChanged) return withEndpoint(client, use);
+  asked.catch(() => watchers.delete(watcher));
+  const answer = await Promise.race([asked, changed]);
+  if (answer === undefined || !watchers.delete(watcher)) return;
+  const [info, { username, password }] = answer;
   const [, database = '0'] = / db=(\d+)/.exec(String(info)) ?? [];
   const connect = (): Socket => (isIoredis ? connectAsIoredis : connectAsNodeRedis)(model);
   return use({ watchers, database, username, password, connect });
