@@ -7,11 +7,11 @@ import { argData, argLength, connection, database, firstArg, isQuiet } from "./c
 import { typeOfValue } from "./disk/stub";
 import { physicalOf, rootOf, USE_LIVE } from "./keyspace/databases";
 import { databaseOf, keyLength, keyOf } from "./keyspace/item";
-import { WATCHES } from "./layout/memory";
+import { NOTE_CLASSES } from "./layout/control";
+import { CONTROL, WATCHES } from "./layout/memory";
 import { NOTE_ALL_OUTDATED, NOTE_CLASS_SHIFT, NOTE_OVERWRITTEN, NOTE_TYPE_CHANGED } from "./layout/note";
 import { DATABASES_MAX } from "./layout/placement";
 import { NOTE_TOUCHED, TOUCHED_HASH } from "./layout/watch";
-import { state } from "./state";
 import { touchesWatched, watchedClasses } from "./watch/touch";
 
 /** The host's callback. The key's bytes are valid only during the call. */
@@ -19,13 +19,18 @@ import { touchesWatched, watchedClasses } from "./watch/touch";
 export declare function emitNote(event: u32, database: u32, key: usize, keyBytes: u32, connection: u32): void;
 
 @inline
+function listenedClasses(): u32 {
+  return load<u32>(CONTROL + NOTE_CLASSES);
+}
+
+@inline
 export function wanted(event: u32): bool {
-  return ((state().notify | watchedClasses()) & (event >> NOTE_CLASS_SHIFT)) != 0;
+  return ((listenedClasses() | watchedClasses()) & (event >> NOTE_CLASS_SHIFT)) != 0;
 }
 
 @inline
 export function hasListeners(event: u32): bool {
-  return (state().notify & (event >> NOTE_CLASS_SHIFT)) != 0;
+  return (listenedClasses() & (event >> NOTE_CLASS_SHIFT)) != 0;
 }
 
 /** Emits a note for the current frame's first argument. */

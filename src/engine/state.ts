@@ -180,8 +180,6 @@ export class State {
   /** Settings that CONFIG SET can change. */
   protoMaxBulk: u32;
   activeExpire: u32;
-  /** Event classes that the host wants notes for (layout/note.ts). */
-  notify: u32;
   /** Limits of the compact encodings (layout/encoding.ts). They may differ between replicas. */
   hashListpackEntries: u32;
   hashListpackValue: u32;

@@ -1,5 +1,6 @@
 /** Passes options to the engines, at startup and after CONFIG SET. */
-import type { InternalRequests } from '../acceptor/internal/internal-requests.js';
+import type { Environment } from '../acceptor/environment.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
 import { commandId } from '../config/commands/table.js';
 import {
   type Config,
@@ -32,10 +33,11 @@ import {
 import { setBudget } from '../rings/budget.js';
 import type { Engine, HashKey } from '../shards/wasm/engine.js';
 
+const CONFIGURE = commandId('_config');
 const ENCODINGS = commandId('_encodings');
 const U32_MAX = 2 ** 32 - 1;
 /** In the order of the arguments of the engine's `setEncodings`. */
-const OPTIONS = [
+const ENCODING_OPTIONS = [
   'hash-max-listpack-entries',
   'hash-max-listpack-value',
   'set-max-intset-entries',
@@ -50,17 +52,7 @@ const OPTIONS = [
 
 /** The limits of the compact encodings, in the order in which the shards take them. */
 function encodingLimits(config: Config): number[] {
-  return OPTIONS.map((name) => Math.min(config[propertyOf(name)], U32_MAX));
-}
-
-/** Sends the limits whenever CONFIG SET changes one. They reach a shard in order with its other requests. */
-function watchEncodings(config: LiveConfig, internal: InternalRequests): void {
-  const send = (): void => {
-    const args = encodingLimits(config.current).map((limit) => Buffer.from(String(limit)));
-    for (let shard = 0; shard < config.current.shards; shard++) void internal.call(shard, ENCODINGS, args);
-  };
-  // Deferred until CONFIG SET has applied all its options or rolled them back.
-  for (const name of OPTIONS) config.on(name, () => queueMicrotask(send));
+  return ENCODING_OPTIONS.map((name) => Math.min(config[propertyOf(name)], U32_MAX));
 }
 
 const PAGE = 4096;
@@ -135,15 +127,8 @@ function limits(config: Config): Limits {
   return { pages: config.shards === 1 ? target : LIMIT_SHARED, target, reserve };
 }
 
-/** Initializes a memory as an empty shard. `notify` is a mask of event classes (engine/layout/note.ts). */
-export function initShard(
-  engine: Engine,
-  shard: number,
-  config: LiveConfig,
-  key: HashKey,
-  now: number,
-  notify = 0,
-): void {
+/** Initializes a memory as an empty shard. */
+export function initShard(engine: Engine, shard: number, config: LiveConfig, key: HashKey, now: number): void {
   const { current } = config;
   const { reserve } = limits(current);
   // `maxmemory` may be less than initialization needs, so it is applied afterwards.
@@ -152,7 +137,7 @@ export function initShard(
   if (engine.disk !== undefined) engine.exports.enableDisk(current.debugDiskCacheAll);
   engine.exports.setEncodings(...encodingLimits(current));
   for (const rule of databaseRules(current)) engine.exports.addDatabaseRule(...rule);
-  engine.exports.configure(...settingsOf(current, notify));
+  engine.exports.configure(...settingsOf(current));
   engine.exports.setMeasuring(...largeSizes(current), 0);
 }
 
@@ -163,11 +148,11 @@ function largeSizes(current: Config): [number, number] {
 }
 
 /** The arguments of the engine's `configure`. */
-function settingsOf(current: Config, notify: number): [number, number, number, number, number, number, number] {
+function settingsOf(current: Config): [number, number, number, number, number, number] {
   const { pages, target, reserve } = limits(current);
   const name = current.maxmemoryPolicy;
   const policy = withOptions(current, name, policiesOf(current)[name]);
-  return [pages, target, reserve, policy, frequencyFlag(name), longestString(current), notify];
+  return [pages, target, reserve, policy, frequencyFlag(name), longestString(current)];
 }
 
 export function applyToAcceptor({ current }: LiveConfig, { exports, memory }: Engine): void {
@@ -179,51 +164,66 @@ export function applyToAcceptor({ current }: LiveConfig, { exports, memory }: En
 
 /** The settings that are no options. */
 interface LiveSettings {
-  readonly notify: () => number;
   readonly sampleRatio: () => number;
   readonly keepsLog: () => boolean;
 }
 
+/** The options that `configure` and `applyToAcceptor` depend on. */
+const LIMIT_OPTIONS = [
+  'maxmemory',
+  'maxmemory-policy',
+  'maxmemory-weigh-sizes',
+  'maxmemory-compression',
+  'debug-compress-all',
+  'database-maxmemory',
+  'database-maxmemory-policy',
+  'proto-max-bulk-len',
+  'client-query-buffer-limit',
+  'memcached-item-size-max',
+  'commandlog-request-larger-than',
+  'commandlog-reply-larger-than',
+] as const;
+
 /**
- * Reapplies the settings when CONFIG SET changes one. They reach a shard in order with its other requests. Returns a
- * function that sends them immediately.
+ * Reapplies the settings when CONFIG SET changes one. They reach a shard before later requests. Returns a function that
+ * sends them immediately.
  */
 export function watchSettings(
-  config: LiveConfig,
-  internal: InternalRequests,
-  acceptor: Engine,
-  { notify, sampleRatio, keepsLog }: LiveSettings,
+  { config, internal, acceptor, dispatcher: { order } }: Environment & RequestParts,
+  { sampleRatio, keepsLog }: LiveSettings,
 ): () => Promise<void> {
-  const configureShards = async () => {
-    // `appendonly` changes before the log has actually been switched.
-    const settings = settingsOf({ ...config.current, maxmemory: config.memoryLimit, appendonly: keepsLog() }, notify());
-    const rules = databaseRules(config.current).flat();
-    const args = [...settings, ...largeSizes(config.current), sampleRatio(), ...rules].map((n) =>
-      Buffer.from(String(n)),
-    );
-    const { shards } = config.current;
-    await Promise.all(Array.from({ length: shards }, (_, shard) => internal.call(shard, CONFIGURE, args)));
+  const sendToShards = async (command: number, numbers: readonly number[]): Promise<void> => {
+    const args = numbers.map((number) => Buffer.from(String(number)));
+    await Promise.all(Array.from({ length: config.current.shards }, (_, shard) => internal.call(shard, command, args)));
   };
-  const apply = () =>
+  const configureShards = (): Promise<void> => {
+    // `appendonly` changes before the log has actually been switched.
+    const settings = settingsOf({ ...config.current, maxmemory: config.memoryLimit, appendonly: keepsLog() });
+    const rules = databaseRules(config.current).flat();
+    return sendToShards(CONFIGURE, [...settings, ...largeSizes(config.current), sampleRatio(), ...rules]);
+  };
+  const applyLimits = (): Promise<void> => {
+    applyToAcceptor(config, acceptor.engine);
+    return configureShards();
+  };
+  const applyEncodings = (): Promise<void> => sendToShards(ENCODINGS, encodingLimits(config.current));
+  const beforeLaterInput = (apply: () => Promise<void>): void => {
+    const work = {};
+    order.enter(work);
     // Deferred until CONFIG SET has applied all its options or rolled them back.
-    queueMicrotask(() => {
-      applyToAcceptor(config, acceptor);
-      void configureShards();
+    queueMicrotask(async () => {
+      const applied = apply();
+      // A shard runs batches from the log before those of its request ring, so a place in that ring is not enough.
+      if (keepsLog()) await applied;
+      order.leave(work);
     });
-  config.on('maxmemory', apply);
-  config.on('maxmemory-policy', apply);
-  config.on('maxmemory-weigh-sizes', apply);
-  config.on('maxmemory-compression', apply);
-  config.on('debug-compress-all', apply);
-  config.on('database-maxmemory', apply);
-  config.on('database-maxmemory-policy', apply);
-  config.on('proto-max-bulk-len', apply);
-  config.on('client-query-buffer-limit', apply);
-  config.on('memcached-item-size-max', apply);
-  config.on('commandlog-request-larger-than', apply);
-  config.on('commandlog-reply-larger-than', apply);
-  watchEncodings(config, internal);
+  };
+  for (const name of LIMIT_OPTIONS) {
+    // With the same value, only this group's share of `maxmemory` has changed. No request needs to wait for that.
+    config.on(name, (value, previous) =>
+      value === previous ? queueMicrotask(applyLimits) : beforeLaterInput(applyLimits),
+    );
+  }
+  for (const name of ENCODING_OPTIONS) config.on(name, () => beforeLaterInput(applyEncodings));
   return configureShards;
 }
-
-const CONFIGURE = commandId('_config');

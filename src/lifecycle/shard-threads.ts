@@ -28,13 +28,13 @@ export interface ShardThreads {
 
 export function startShardThreads(options: ShardThreadsOptions): ShardThreads {
   const { server, module, memories, deferral, isReplica, giveUp } = options;
-  const { config, log, now, elapsed, dispatcher, internal, acceptor, ports, keyNotes, blocking, indexes } = server;
+  const { config, log, now, elapsed, dispatcher, internal, acceptor, ports, blocking, indexes } = server;
   const supervisor = new Supervisor({
     ...{ log, dispatcher, internal, isReplica, giveUp },
     connections: () => acceptor.connections,
     // The log's genesis may have replaced the initial hash key.
     empty: (shard) => {
-      initShard(memories.shards[shard] as Engine, shard, config, memories.acceptor.hashKey, now(), keyNotes.classes);
+      initShard(memories.shards[shard] as Engine, shard, config, memories.acceptor.hashKey, now());
       blocking.signalAll();
       if (indexes.count !== 0) void indexes.resend();
     },

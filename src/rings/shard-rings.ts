@@ -5,6 +5,7 @@ import {
   COMMITS_HEAD,
   COMMITS_TAIL,
   NEXT_EXPIRY,
+  NOTE_CLASSES,
   ORDER,
   RANKS_BY_BM25,
   REPLIES_HEAD,
@@ -76,6 +77,10 @@ export function roomWantedFlag(words: Int32Array): Flag {
 
 export function bm25Flag(words: Int32Array): Flag {
   return new Flag(words, CONTROL + RANKS_BY_BM25);
+}
+
+export function noteClasses(words: Int32Array): Flag {
+  return new Flag(words, CONTROL + NOTE_CLASSES);
 }
 
 export function slowThreshold(words: Int32Array): Flag {

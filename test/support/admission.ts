@@ -35,6 +35,6 @@ export const times = (count: number, ...lines: string[]): string[] =>
 /** Makes shard 0 as small as this. */
 export function shrink(s: UnitServer, bytes: number): Engine['exports'] {
   const { exports } = (s.server.parts.ports[0] as ShardPort).engine;
-  exports.configure(bytes / PAGE, bytes / PAGE, 256, 0, 0, 512 * MIB, 0);
+  exports.configure(bytes / PAGE, bytes / PAGE, 256, 0, 0, 512 * MIB);
   return exports;
 }

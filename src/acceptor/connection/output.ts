@@ -105,12 +105,12 @@ export class Output {
   stalledSince = 0;
   aboveSince = 0;
 
-  /** Queues all output until `release`. Meanwhile no chunk leaves the queue, so a value of `pieces` marks a place in it. */
+  /** Queues all output until `release`. The queue only grows meanwhile, so `pieces` can serve as a position in it. */
   hold(): void {
     this.#isHeld = true;
   }
 
-  /** Adds a chunk to held output, at a place that `pieces` has marked. Does nothing if no output follows that place. */
+  /** Adds a chunk to held output, at an earlier value of `pieces`. Does nothing if no output has followed. */
   insert(at: number, bytes: Buffer): void {
     if (at >= this.#waiting.length) return;
     this.#waiting.splice(at, 0, bytes);

@@ -13,11 +13,9 @@ import { argc, firstArg, nextArg } from "./context";
 export { addDatabaseRule, setMeasuring };
 
 /** The arguments of `_config` before the rules of databases. */
-const FIXED_ARGUMENTS: u32 = 10;
+const FIXED_ARGUMENTS: u32 = 9;
 
-export function configure(
-  pages: u32, target: u32, reserve: u32, policy: u32, byFrequency: u32, protoMaxBulk: u32, notify: u32,
-): void {
+export function configure(pages: u32, target: u32, reserve: u32, policy: u32, byFrequency: u32, protoMaxBulk: u32): void {
   const s = state();
   s.targetPages = target + s.snapshotPages;
   s.reservePages = reserve;
@@ -27,7 +25,6 @@ export function configure(
   // Far above a lowered limit, reads still need working memory, and eviction needs pages for its queues.
   s.excessPages = pagesInExcess();
   s.protoMaxBulk = protoMaxBulk;
-  s.notify = notify;
 }
 
 let next: usize = 0;
@@ -43,8 +40,8 @@ function number(): u32 {
 }
 
 /**
- * `_config pages target reserve policy byFrequency protoMaxBulk notify`, then the arguments of `setMeasuring`, and those
- * of any number of `addDatabaseRule`.
+ * `_config pages target reserve policy byFrequency protoMaxBulk`, then the arguments of `setMeasuring`, and those of any
+ * number of `addDatabaseRule`.
  */
 export function configCommand(): void {
   next = firstArg;
@@ -54,7 +51,6 @@ export function configCommand(): void {
   const policy = number();
   const byFrequency = number();
   const protoMaxBulk = number();
-  const notify = number();
   const largeRequest = number();
   const largeReply = number();
   setMeasuring(largeRequest, largeReply, number());
@@ -63,7 +59,7 @@ export function configCommand(): void {
     const ownPolicy = number();
     addDatabaseRule(logical, ownPolicy, <f64>wideNumber());
   }
-  configure(pages, target, reserve, policy, byFrequency, protoMaxBulk, notify);
+  configure(pages, target, reserve, policy, byFrequency, protoMaxBulk);
   ok();
 }
 

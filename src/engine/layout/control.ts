@@ -1,8 +1,8 @@
 /**
  * Control words shared between threads, in separate cache lines: byte offsets from CONTROL.
  *
- * Compiled by `tsc` and by `asc`, though the engine reads only CLOCK_AHEAD and SAFE_TIME, and otherwise never sees
- * another thread.
+ * Compiled by `tsc` and by `asc`, though the engine reads only CLOCK_AHEAD, SAFE_TIME and NOTE_CLASSES, and otherwise
+ * never sees another thread.
  */
 /** Who may run the engine on a shard's memory: OWNER_... */
 export const OWNER: u32 = 0;
@@ -54,6 +54,11 @@ export const APPLY_MICROS: u32 = 1344;
 export const SAFE_TIME: u32 = 1408;
 /** In the first shard's memory: 1 if searches rank by BM25 unless they name a scorer. */
 export const RANKS_BY_BM25: u32 = 1472;
+/**
+ * The event classes that the acceptor wants notes for (note.ts). A request could not set them in time for a batch from
+ * the log, or for the rest of a transaction. They may change amid a command.
+ */
+export const NOTE_CLASSES: u32 = 1536;
 /** From here to the end, in the acceptor's memory only: the ledger of the memory budget (rings/budget.ts). */
 export const LEDGER: u32 = 2048;
 

@@ -154,7 +154,7 @@ export function wire(options: WiringOptions): Wiring {
 
   const watches = new Watches(core);
   const clientParts = makeClientParts(core, (connection) => describeConnection(parts, connection));
-  const messageParts = makeMessageParts({ ...core, ...clientParts }, () => void configureShards());
+  const messageParts = makeMessageParts({ ...core, ...clientParts });
   const statsParts = makeStatsParts({ ...core, ...clientParts }, options.traffic, () => void configureShards());
   const { clients, blocked } = clientParts;
   const { keyNotes, tracking, pubsub } = messageParts;
@@ -252,8 +252,7 @@ export function wire(options: WiringOptions): Wiring {
     routing.locks?.unlock(client);
     if (client.subscriber !== undefined) void parts.slices.run(pubsub.endAll(client.subscriber));
   };
-  const configureShards = watchSettings(config, internal, acceptor.engine, {
-    notify: () => keyNotes.classes,
+  const configureShards = watchSettings(core, {
     sampleRatio: () => statsParts.measures.sampleRatio,
     keepsLog,
   });

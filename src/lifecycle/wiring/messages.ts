@@ -14,13 +14,16 @@ import { Posts } from '../../acceptor/pubsub/posts.js';
 import { Publisher } from '../../acceptor/pubsub/publisher.js';
 import { PubSubRegistry } from '../../acceptor/pubsub/registry.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { commandId } from '../../config/commands/table.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
+import { noteClasses } from '../../rings/shard-rings.js';
 
-/** `updateShards` is called when the shards must report other classes of key events. */
+const PING = commandId('ping');
+
 export function makeMessageParts(
-  { config, acceptor, dispatcher, clients, slices }: Environment & SchedulingParts & RequestParts & ClientParts,
-  updateShards: () => void,
+  parts: Environment & SchedulingParts & RequestParts & ClientParts,
 ): PubSubParts & TrackingParts {
+  const { config, acceptor, dispatcher, internal, ports, clients, slices } = parts;
   const posts = new Posts((connection) => clients.checkPubSubLimit(connection));
   const pubsub = new PubSubRegistry(posts);
   const publisher = new Publisher(pubsub);
@@ -39,7 +42,11 @@ export function makeMessageParts(
   const keyNotes = new KeyNotes([notifications, tracking], () => {
     acceptor.states.set(KEY_EVENTS, keyNotes.classes !== 0);
     dispatcher.awaited.listen('key notes', keyNotes.classes !== 0);
-    updateShards();
+    for (const { engine, shard } of ports) {
+      noteClasses(engine.words).set(keyNotes.classes);
+      // Waiting for this reply collects the notes that the shard is still writing.
+      if (keyNotes.classes === 0) void internal.call(shard, PING, []);
+    }
   });
   notifications.configure(config.current.notifyKeyspaceEvents);
   config.on('notify-keyspace-events', (letters) => {

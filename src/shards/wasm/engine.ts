@@ -86,7 +86,6 @@ export interface EngineExports
     policy: number,
     byFrequency: number,
     protoMaxBulk: number,
-    notify: number,
   ): void;
   /** Gives a database its own policy, and a limit unless that is 0. The next `configure` replaces all rules by these. */
   addDatabaseRule(database: number, policy: number, limit: number): void;

@@ -72,7 +72,7 @@ interface Held {
   start: number | undefined;
   /** The bytes of its invalidations. */
   pushed: number;
-  /** Those about the client's own writes. It stops growing above OWN_BYTES_MAX. */
+  /** The text of the invalidations that the client's own writes caused. It stops growing above OWN_BYTES_MAX. */
   own: string;
 }
 

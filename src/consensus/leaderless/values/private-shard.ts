@@ -19,7 +19,7 @@ export function privateShard(module: WebAssembly.Module, limitPages: number, tar
   const key = [...crypto.getRandomValues(new BigInt64Array(2))] as unknown as HashKey;
   const target = Math.min(limitPages, Math.ceil(targetBytes / PAGE));
   engine.exports.initShard(0, 1, 1, limitPages, RESERVE_PAGES, 0, ...key);
-  engine.exports.configure(limitPages, target, RESERVE_PAGES, POLICY_NONE, 0, STRING_MAX, 0);
+  engine.exports.configure(limitPages, target, RESERVE_PAGES, POLICY_NONE, 0, STRING_MAX);
   writeTables(engine);
   return engine;
 }

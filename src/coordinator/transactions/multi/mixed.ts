@@ -182,7 +182,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     noteDuration(this, frame, since);
   }
 
-  /** Whether `report` does anything. The shards learn of a CLIENT TRACKING in the transaction only afterwards. */
+  /** Whether `report` does anything. The shards report a client's reads only if it tracked before the transaction. */
   get reportsCommands(): boolean {
     return this.server.monitors.isActive || (this.#isTracked() && !this.#wasTracked);
   }
