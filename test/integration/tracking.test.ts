@@ -3,6 +3,7 @@
 import { createClient } from 'redis';
 import { describe, expect, it } from 'vitest';
 import { useEmbeddedServer } from '../support/embedded-server.js';
+import { folderOf } from '../support/load/folders.js';
 import { Random } from '../support/random.js';
 import { plain, type RawClient, request, type Word } from '../support/raw-client.js';
 import { useServers } from '../support/servers.js';
@@ -234,7 +235,7 @@ describe('the cache of node-redis', () => {
   it.each([{}, { 'io-threads': 2, 'io-threads-min-clients': 0 }, { appendonly: 'yes', shards: 4 }])(
     "has no old value after the client's own write, also among long replies, with %j",
     async (options) => {
-      const { port } = await guards.start(options);
+      const { port } = await guards.start({ dir: folderOf({}), ...options });
       const client = createClient({ RESP: 3, socket: { port, host: '127.0.0.1' }, clientSideCache: {} });
       guards.later(() => client.destroy());
       await client.connect();

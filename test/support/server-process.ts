@@ -65,6 +65,9 @@ export async function startServer(
   options: Options = {},
   { args = [], env = {}, node }: Launch = {},
 ): Promise<ServerProcess> {
+  const hasDirectory = 'dir' in options || args.length !== 0 || 'RINGSHARD_DIR' in env;
+  if (options.appendonly === 'yes' && !hasDirectory)
+    throw new Error("Pass 'dir': a log in the checkout makes the servers of later tests warn");
   const off = { 'memcached-port': 0, 'http-port': 0 };
   const words = argumentsOf({ port: 0, bind: '127.0.0.1', ...off, shards: 1, ...withTick('cluster-tick', options) });
   const server = new ServerProcess([...args, ...words], env, node);
