@@ -21,6 +21,6 @@ it.runIf(IS_THOROUGH)('bench:disk measures each part', { timeout: LIMIT_MS }, as
   expect(sampled(json, 'trace/loop/written').ringshard).toBeGreaterThan(0);
   expect(sampled(json, 'slow/p90')['slow-disk']).toBeGreaterThan(0);
   const section = diskSection({ disk: measuredOf(json) });
-  for (const text of ['| loop, 8 MiB | 0.', '| written per lookup |', 'with a quick disk', 'The file adds'])
+  for (const text of ['| miss ratio |', '| written per lookup |', 'with a quick disk', 'The file adds'])
     expect(section).toContain(text);
 });
