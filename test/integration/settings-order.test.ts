@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { type Mode, Racers } from '../support/racers.js';
+import { waitFor } from '../support/wait.js';
 
 const ROUNDS = 20;
 const MODES: Mode[] = [
@@ -46,8 +47,16 @@ describe.each(MODES)('with %j', (mode) => {
     return ask;
   }
 
+  it('serves a waiter only after a transaction that changes a setting', async () => {
+    const ask = await open();
+    const popped = racers.client(0).call(['BLPOP', 'list', 0]);
+    await waitFor(() => racers.node.server.parts.blocking.hasWaiters);
+    await ask(...inTransaction('LPUSH list early', 'CONFIG SET notify-keyspace-events ""', 'LSET list 0 late'));
+    expect(String(await popped)).toBe('list,late');
+  });
+
   describe.each(Object.entries(FORMS))('%s', (_, form) => {
-    // A transaction changes the shards' options, and sends its key events, after its last command.
+    // A transaction changes the shards' options after its last command.
     const outside = it.skipIf(form === inTransaction);
 
     it('tracks the read that follows CLIENT TRACKING ON', async () => {
@@ -78,13 +87,32 @@ describe.each(MODES)('with %j', (mode) => {
       }
     });
 
-    outside('announces the write that precedes a change of notify-keyspace-events', async () => {
+    it('announces the write that precedes a change of notify-keyspace-events', async () => {
       const ask = await open();
       await ask('SUBSCRIBE __keyspace@0__:a');
       for (let round = 0; round < ROUNDS; round++) {
         expect(await ask(...form('SET a 1', 'CONFIG SET notify-keyspace-events KA'))).not.toContain('message');
         expect(await ask(...form('SET a 1', 'CONFIG SET notify-keyspace-events ""'))).toContain('message');
       }
+    });
+
+    it('announces only the writes between two changes of notify-keyspace-events, beside tracking', async () => {
+      const ask = await open();
+      await ask('CLIENT TRACKING ON BCAST', 'SUBSCRIBE __keyspace@0__:a');
+      const [on, off] = ['CONFIG SET notify-keyspace-events KA', 'CONFIG SET notify-keyspace-events ""'];
+      await ask(off);
+      const text = await ask(...form('SET a 1', on, 'INCR a', off, 'APPEND a 1'));
+      expect(text.match(/^(set|incrby|append)\b/gm)).toEqual(['incrby']);
+      expect(text).toContain('invalidate');
+      await ask('CLIENT TRACKING OFF');
+    });
+
+    it('announces only the writes between SUBSCRIBE and UNSUBSCRIBE', async () => {
+      const ask = await open();
+      await ask('CONFIG SET notify-keyspace-events KA');
+      const text = await ask(...form('SET a 1', 'SUBSCRIBE __keyspace@0__:a', 'INCR a', 'UNSUBSCRIBE', 'APPEND a 1'));
+      expect(text.match(/^(set|incrby|append)\b/gm)).toEqual(['incrby']);
+      await ask('CONFIG SET notify-keyspace-events ""');
     });
 
     outside("encodes the write that follows a change of an encoding's limit", async () => {

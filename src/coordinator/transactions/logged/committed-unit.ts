@@ -108,7 +108,7 @@ export function* runParts(
   if (own === undefined) return OUTGROWN;
   const reply = new ExecReplies(server.ports, client ?? { isGone: true, replyBytes: 0 });
   const results: PartResult[] = [];
-  if (inPlace !== undefined) yield* inPlace(undefined);
+  if (inPlace !== undefined) yield* inPlace(execution, undefined);
   for (const part of own) {
     if (results.length !== 0 && (inPlace !== undefined || !('result' in part))) yield;
     if (part instanceof Failure) results.push(part);
@@ -118,7 +118,7 @@ export function* runParts(
       results.push(
         part.room.charge((yield* settled(server.executor.runInside(execution, part))) as ScriptResult | Failure),
       );
-    if (inPlace !== undefined) yield* inPlace(results.at(-1));
+    if (inPlace !== undefined) yield* inPlace(execution, results.at(-1));
   }
   return results;
 }

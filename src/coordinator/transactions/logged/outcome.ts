@@ -6,6 +6,7 @@ import type { Work } from '../../../acceptor/scheduling/work.js';
 import type { AcceptorReply } from '../../../acceptor/turn/acceptor-requests.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { ScriptResult } from '../runner/run.js';
+import type { Execution } from '../scheduler/execution.js';
 import type { TransactionPart } from '../scripts/transaction-parts.js';
 
 export type PartResult = AcceptorReply | ScriptResult | Failure;
@@ -30,7 +31,7 @@ export function hasResults(outcome: Outcome): outcome is readonly PartResult[] {
  * Runs the acceptor's commands of a transaction in their place, on its client's node. It is called before the first part,
  * and then with the result of each. All shards and the log wait meanwhile.
  */
-export type InPlace = (result: PartResult | undefined) => Work<void>;
+export type InPlace = (execution: Execution, result: PartResult | undefined) => Work<void>;
 
 /** A proposed unit or guard whose client waits on this node. */
 export interface Awaited {

@@ -23,6 +23,7 @@ import { readInteger } from '../../request/arguments.js';
 import { isFlush } from '../eval/script-command.js';
 import { hasResults, type LoggedTransaction, type Outcome, type PartResult, WATCH_CHANGED } from '../logged/outcome.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
+import type { Execution } from '../scheduler/execution.js';
 import { NO_SCRIPT } from '../scripts/scripts.js';
 import type { TransactionPart } from '../scripts/transaction-parts.js';
 import type { MixedTransaction } from './mixed.js';
@@ -67,7 +68,7 @@ export function* logMixed<Parts extends TransactionParts>(transaction: MixedTran
       propose(transaction, {
         parts: plan.parts,
         blocksClient: plan.blocksClient,
-        inPlace: (result) => plan.advance(result),
+        inPlace: (execution, result) => plan.advance(execution, result),
       }),
     ),
   );
@@ -213,7 +214,7 @@ class Plan<Parts extends TransactionParts> {
    * The transaction's `InPlace`: adds a part's result to the reply, and runs the acceptor's commands up to the next
    * part.
    */
-  *advance(result: PartResult | undefined): Work<void> {
+  *advance(execution: Execution, result: PartResult | undefined): Work<void> {
     const transaction = this.#transaction;
     const { server, client, queue } = transaction;
     if (result === undefined) {
@@ -225,7 +226,8 @@ class Plan<Parts extends TransactionParts> {
     for (; this.#next < this.#sources.length; this.#next++) {
       const source = this.#sources[this.#next] as Source;
       if (source instanceof Failure) transaction.addAnswer(source);
-      else if (typeof source === 'number') yield* transaction.runOrDefer(yield* decodeQueued(server, queue, source));
+      else if (typeof source === 'number')
+        yield* transaction.runOrDefer(yield* decodeQueued(server, queue, source), execution, true);
       else if (source.answer === undefined) return;
       else yield* this.#completePart(source, undefined);
       yield;

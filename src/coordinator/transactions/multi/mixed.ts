@@ -154,11 +154,14 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
 
   /**
    * Runs an acceptor command now, while the transaction has the shards, or leaves it to `finish` if it might wait for
-   * them. `execution` is undefined if the transaction goes through the log.
+   * them.
    */
-  *runOrDefer(queued: QueuedCommand, execution?: Execution): Work<void> {
-    // DEBUG would use the shards on this node alone.
-    if (this.#follows(queued) || (execution === undefined && queued.command.name === 'debug'))
+  *runOrDefer(queued: QueuedCommand, execution: Execution, isLogged = false): Work<void> {
+    const { name } = queued.command;
+    // These change who gets a key event, which must not affect the events of earlier commands.
+    if (name === 'config|set' || name.endsWith('subscribe')) yield* execution.publishKeyEvents();
+    // With a log, DEBUG would use the shards on this node alone.
+    if (this.#follows(queued) || (isLogged && name === 'debug'))
       this.#following.push({ before: this.reply.take(), queued });
     else yield* this.#runLocal(queued, execution);
   }

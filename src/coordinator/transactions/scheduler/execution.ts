@@ -14,6 +14,7 @@ import { ShardSet } from '../../../base/shard-set.js';
 import { BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_TRACK, PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
 import { CONN_NO_TOUCH_FLAG, CONN_TRACKED } from '../../../engine/layout/connection.js';
 import type { MemoryViews } from '../../../shards/wasm/copy.js';
+import { isSignal } from '../../../shards/wasm/waiting.js';
 import type { SearchParts } from '../../search/indexes.js';
 import { Abort } from '../session/abort.js';
 import type { SessionHost } from '../session/contract.js';
@@ -198,6 +199,19 @@ export class Execution implements SessionHost {
 
   get hasResults(): boolean {
     return this.#notes.length !== 0 || this.#flushed !== undefined;
+  }
+
+  /** Passes on the key events so far, amid the unit. Its signals stay, because waiters are served only after it. */
+  *publishKeyEvents(): Steps<void> {
+    this.defer(this.session.takeNotes(), undefined);
+    for (const notes of this.#notes.splice(0)) {
+      for (const batch of batchesOf(notes)) {
+        const signals = batch.filter(({ event }) => isSignal(event));
+        this.defer(signals, undefined);
+        this.#server.ports[0]?.onKeyNotes?.(batch.filter(({ event }) => !isSignal(event)));
+        yield;
+      }
+    }
   }
 
   /** Passes on the unit's key events, invalidations and signals. */

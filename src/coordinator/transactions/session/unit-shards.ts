@@ -193,6 +193,11 @@ export class UnitShards {
       if (engine.exports.isChanging() === 0) engine.exports.leaveUnit(!continues);
       engine.onUnitNote = undefined;
     }
+    return this.takeNotes();
+  }
+
+  /** Removes and returns the notes and signals so far. Not for use during a script, which may yet be undone. */
+  takeNotes(): readonly KeyNote[] {
     return this.#notes.take();
   }
 }

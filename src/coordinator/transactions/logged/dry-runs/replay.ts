@@ -93,14 +93,14 @@ export function* replayOwn(
   for (const { request, start, ends, results } of requests) {
     const { client, parts, inPlace } = request;
     const outcome: PartResult[] = [];
-    if (inPlace !== undefined) yield* inPlace(undefined);
+    if (inPlace !== undefined) yield* inPlace(execution, undefined);
     for (let i = 0; i < parts.length; i++) {
       const part = parts[i] as Request['parts'][number];
       const reply = 'frames' in part ? new ExecReplies(ports, client) : undefined;
       yield* replay(session, segments, i === 0 ? start : (ends[i - 1] as number), ends[i] as number, reply ?? discard);
       const result = part instanceof Failure ? part : (reply?.take() ?? (results[i] as ScriptResult));
       outcome.push(result);
-      if (inPlace !== undefined) yield* inPlace(result);
+      if (inPlace !== undefined) yield* inPlace(execution, result);
     }
     outcomes.push(outcome);
   }
