@@ -26,6 +26,8 @@ const SKIPPED_MAX = 4;
  * never fires. A whole tick would count as a stall.
  */
 const SLACK_TICKS = 0.6;
+/** Kind of the control frame by which a follower asks the leader for `hurryCommit`. */
+export const HURRY = 'hurry';
 
 export class Driver {
   readonly #settings: DriverSettings;
@@ -88,12 +90,13 @@ export class Driver {
 
   /** Passes the clients' reads and writes to the core or the leader, or refuses them if this node is down. */
   #submitRequests(now: number): void {
-    const { raft, router, reads, outage, applier, recovery, leadership, freshness } = this.parts;
+    const { raft, lane, router, reads, outage, applier, recovery, leadership, freshness } = this.parts;
     router.refuseIfDown();
     if (outage.isOn && !outage.isAlone)
       reads.refuse("CLUSTERDOWN this node can't write its log and gets nothing new: ask another one");
     // Only an idle follower may delay waking the shards. Reads on a leader and pending reads need the latest writes.
-    applier.mayDelayWake = recovery.isComplete && raft.role !== 'leader' && reads.isEmpty && !this.#hasTicked;
+    const isAwaited = raft.role === 'leader' || !reads.isEmpty || lane.listeners.get() !== 0;
+    applier.mayDelayWake = recovery.isComplete && !isAwaited && !this.#hasTicked;
     this.#hasTicked = false;
     reads.ask(now);
     const check = leadership.leader === '' ? undefined : freshness.question(now);
@@ -126,6 +129,7 @@ export class Driver {
       applier.step();
     }
     if (messages.length !== 0) this.#send(messages, now);
+    if (append !== undefined && append.entries.length !== 0) this.#hurryCommit();
     if (append !== undefined) this.#appendToLog(append);
     for (const read of readStates) {
       freshness.answer(read);
@@ -145,6 +149,13 @@ export class Driver {
       if (message.type === 'timeout-now') router.deposal.handedOverAt = now;
     }
     transport.send(messages);
+  }
+
+  /** Asks to hear of the new entries' commit at once if clients here wait for changes, not with the next heartbeat. */
+  #hurryCommit(): void {
+    const { raft, lane, transport } = this.parts;
+    if (lane.listeners.get() === 0 || raft.role === 'leader' || raft.leader === '') return;
+    if (raft.commit < raft.lastIndex) transport.control(raft.leader, { kind: HURRY });
   }
 
   #appendToLog(append: StorageAppend): void {

@@ -3,7 +3,7 @@
  * messages and questions to the main thread (replication/replication.ts). Other control frames go by their kind.
  */
 import type { FromConsensus, PublishedHead } from '../rings/messages/consensus.js';
-import type { Driver } from './driver.js';
+import { type Driver, HURRY } from './driver.js';
 import type { Duties } from './group/duties.js';
 import { AUDIT, PAXOS, type PaxosService } from './leaderless/service.js';
 import type { ControlValue } from './peers/control.js';
@@ -76,9 +76,10 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: Pe
 
 /** Passes a control frame to the driver's component for its kind. Returns false if there is none. */
 function takeInDriver({ parts }: Driver, sender: string, value: ControlValue, payload: Uint8Array): boolean {
-  const { router, leaderTime, own, snapshots } = parts;
+  const { raft, router, leaderTime, own, snapshots } = parts;
   if (value.kind === RESERVATION) router.dryRuns.takeControl(sender, value);
   else if (value.kind === RUN_LASTS) router.longRuns.takeControl(sender, value);
+  else if (value.kind === HURRY) raft.hurryCommit(sender);
   else if (value.kind === LEADER_TIME) leaderTime.take(sender, value);
   else if (value.kind === FORWARD_OFFER) own.takeOffer(value);
   else if (value.kind === FORWARD_LEASE) router.forwardLeases.take(sender, value);

@@ -28,6 +28,7 @@ const READ_LEASE_UNTIL = 640;
 const SETTLED = 704;
 const UNCOMMITTED = 768;
 const WALL_LEAD = 832;
+const LISTENERS = 896;
 const PAGE = 4096;
 const TAIL = PAGE;
 const PENDING = TAIL + Math.ceil(TAIL_BYTES / PAGE) * PAGE;
@@ -66,6 +67,8 @@ export class LaneMemory {
   readonly pulse: Flag;
   /** The number of the last proposal up to which all have been passed on or refused (messages/proposal.ts). */
   readonly settled: Flag;
+  /** 1 while clients of this node wait to hear of other nodes' writes, as key events or in blocking commands. */
+  readonly listeners: Flag;
   readonly commitLock: CommitLock;
   readonly pending: PendingWrites;
   readonly #leaseUntil: Flag;
@@ -93,6 +96,7 @@ export class LaneMemory {
     this.behind = new Flag(this.words, BEHIND);
     this.pulse = new Flag(this.words, PULSE);
     this.settled = new Flag(this.words, SETTLED);
+    this.listeners = new Flag(this.words, LISTENERS);
     this.commitLock = new CommitLock(this.words, COMMIT_LOCK);
     this.#leaseUntil = new Flag(this.words, LEASE_UNTIL);
     this.#readLeaseUntil = new Flag(this.words, READ_LEASE_UNTIL);

@@ -12,6 +12,8 @@ export type Requests = readonly (readonly (string | number)[])[];
 export type Mode = NonNullable<Parameters<typeof UnitServer.start>[0]> & {
   /** The clients are on this node of three. */
   readonly role?: 'leader' | 'follower';
+  /** The shards of each of the three, in place of `shards`. */
+  readonly shardCounts?: readonly number[];
 };
 
 const ELECTION_MS = 60_000;
@@ -22,12 +24,16 @@ export async function send(client: InProcessClient, requests: Requests): Promise
   return (await Promise.all(replies)).at(-1);
 }
 
-async function startThree({ role, ...options }: Mode): Promise<UnitServer[]> {
+async function startThree({ role, shardCounts, ...options }: Mode): Promise<UnitServer[]> {
   const ids = ['a', 'b', 'c'];
   const ports = await Promise.all(ids.map(() => freePort()));
   const peers = ids.map((id, i) => `${id}=127.0.0.1:${ports[i]}`).join(',');
   const cluster = { clusterEnabled: true, peers, appendfsync: 'no' };
-  const nodes = await Promise.all(ids.map((nodeId) => UnitServer.start({ ...cluster, ...options, nodeId })));
+  const nodes = await Promise.all(
+    ids.map((nodeId, i) =>
+      UnitServer.start({ ...cluster, ...options, ...(shardCounts && { shards: shardCounts[i] }), nodeId }),
+    ),
+  );
   const logOf = ({ server }: UnitServer) => server.parts.replication();
   const hasRole = (node: UnitServer) => logOf(node)?.status?.role === role;
   await waitFor(() => nodes.every((node) => !node.server.parts.gate.isLoading) && nodes.some(hasRole), ELECTION_MS);
@@ -52,6 +58,11 @@ export class Racers {
   static async start(mode: Mode): Promise<Racers> {
     const options = { ...mode, ioThreads: 1 };
     return new Racers(mode.role === undefined ? [await UnitServer.start(options)] : await startThree(options));
+  }
+
+  /** The group's leader, or the only node. */
+  get leader(): UnitServer {
+    return this.#nodes.find(({ server }) => server.parts.replication()?.status?.role === 'leader') ?? this.node;
   }
 
   client(number: number): InProcessClient {

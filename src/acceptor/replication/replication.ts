@@ -227,8 +227,10 @@ export class Replication {
   /** Routes writes through the log from now on. No write may be in flight. */
   attach(): void {
     const { dispatcher } = this.#options.server;
+    const { awaited } = dispatcher;
     dispatcher.log = this.lane;
-    dispatcher.awaited.listen('log');
+    awaited.onListeners = () => this.#options.lane.listeners.set(Number(awaited.hasListeners));
+    awaited.listen('log');
     this.admission.review(0, false);
   }
 
@@ -238,6 +240,7 @@ export class Replication {
     this.evictor.stop();
     this.admission.stop();
     dispatcher.log = undefined;
+    dispatcher.awaited.onListeners = undefined;
     dispatcher.awaited.listen('log', false);
     gate.set({ isFull: false, isBroken: false, downError: undefined });
   }

@@ -28,6 +28,8 @@ export class AwaitedReplies {
   readonly #listensFor = new Set<UnsolicitedEvent>();
   /** The size of that set. While it and `count` are 0, the rings are empty. */
   sources = 0;
+  /** Called when `hasListeners` may have changed. */
+  onListeners: (() => void) | undefined;
   #isArmed = false;
   #isClosed = false;
 
@@ -41,11 +43,17 @@ export class AwaitedReplies {
     return this.#listensFor.has('key notes');
   }
 
+  /** Whether clients wait to hear of other clients' writes. */
+  get hasListeners(): boolean {
+    return this.expectsNotes || this.#listensFor.has('waited keys');
+  }
+
   /** Keeps the doorbell armed for an event source, even with no replies outstanding. */
   listen(what: UnsolicitedEvent, on = true): void {
     if (on) this.#listensFor.add(what);
     else this.#listensFor.delete(what);
     this.sources = this.#listensFor.size;
+    this.onListeners?.();
     this.arm();
   }
 

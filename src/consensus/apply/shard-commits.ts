@@ -50,6 +50,8 @@ export class ShardCommits {
   #done!: Flag;
   #applyMicros!: Flag;
   #nextExpiry!: Float64Array;
+  /** The time of the latest mark. */
+  #markedMs = 0;
   /** The ring must not be written: the shard is moving to a new memory. */
   #isHeld = false;
   readonly #backlog: Waiting[] = [];
@@ -142,6 +144,12 @@ export class ShardCommits {
     return this.#nextExpiry[0] as number;
   }
 
+  /** Whether a mark with this time would let the shard free data that the latest one did not. */
+  needsTime(timeMs: number): boolean {
+    const { nextExpiry } = this;
+    return nextExpiry > this.#markedMs && nextExpiry <= timeMs;
+  }
+
   /** Microseconds spent on applying entries since the last call. */
   takeApplyMicros(): number {
     return this.#applyMicros.take() >>> 0;
@@ -149,6 +157,7 @@ export class ShardCommits {
 
   /** Starts an entry. */
   mark(mark: Mark): void {
+    this.#markedMs = mark.timeMs;
     const at = this.#mayPut ? this.#ring.claim(MARK_SIZE) : -1;
     if (at >= 0) {
       writeMark(this.#view, at, mark);

@@ -1,6 +1,6 @@
 /**
  * On the leader, stamps entries with a time that never decreases and proposes them (next: raft/propose.ts). Also
- * proposes the genesis entry, a higher feature level, and tick entries when an idle log needs the time.
+ * proposes the genesis entry, a higher feature level, and tick entries when a shard needs the time.
  */
 import type { SteadyClock } from '../../base/steady-clock.js';
 import { IDLE_LOG_LEVEL } from '../../config/commands/levels.js';
@@ -23,10 +23,11 @@ import type { Uncommitted } from './uncommitted.js';
 
 /** A jump of the clock by more than this goes into the log, so that it outlasts a restart. */
 const JUMP_MS = 1000;
+const NO_TICK = { index: 0, timeMs: 0, offsetMs: 0 };
 
 export interface ProposerSettings {
   readonly id: string;
-  /** The shortest time between an entry and a LOG_TICK entry after it. */
+  /** The shortest time between an entry and a LOG_TICK entry after it, unless an expiry is due. */
   readonly idleTickMs: number;
   /** The highest feature level that this node supports. */
   readonly maxLevel: number;
@@ -55,8 +56,8 @@ export class Proposer {
   #raised: { readonly level: number; readonly term: number } | undefined;
   /** Time of the newest entry that this node has put into the log. */
   #stampedMs = 0;
-  /** The latest idle tick: its index, and its time minus the monotonic clock. */
-  #ticked = { index: 0, offsetMs: 0 };
+  /** The latest tick entry: its index, its time, and that time minus the monotonic clock. */
+  #ticked = NO_TICK;
   /** The refusal code of the last proposal (raft/codes.ts); 0 if it was accepted. */
   #refusal = 0;
 
@@ -110,16 +111,19 @@ export class Proposer {
   }
 
   #maybeProposeTick(): void {
-    const { raft, applier, monotonic } = this.#parts;
+    const { raft, monotonic } = this.#parts;
     const timeMs = this.time();
-    if (timeMs - Math.max(this.#stampedMs, applier.timeMs) < this.#settings.idleTickMs) return;
     const offsetMs = timeMs - monotonic();
-    if (this.#needsTick(timeMs, offsetMs) && this.proposeTick()) this.#ticked = { index: raft.lastIndex, offsetMs };
+    if (this.#needsTick(timeMs, offsetMs) && this.proposeTick())
+      this.#ticked = { index: raft.lastIndex, timeMs, offsetMs };
   }
 
   #needsTick(timeMs: number, offsetMs: number): boolean {
     const { raft, applier, shards, clock } = this.#parts;
-    // A write gives its time only to the shards that it touches, and other nodes may divide their keys differently.
+    // A write gives its time only to the shards that it touches, so a busy log needs ticks too.
+    if (shards.some(({ nextExpiry }) => nextExpiry > this.#ticked.timeMs && nextExpiry <= timeMs)) return true;
+    if (timeMs - Math.max(this.#stampedMs, applier.timeMs) < this.#settings.idleTickMs) return false;
+    // The last write's time may not have reached the due shards of a node that divides its keys differently.
     if (applier.level < IDLE_LOG_LEVEL || raft.lastIndex !== this.#ticked.index) return true;
     if (Math.abs(offsetMs - this.#ticked.offsetMs) > JUMP_MS) return true;
     // While the wall clock is behind, a restart continues from the last entry's time, and keys would live longer.
@@ -175,7 +179,7 @@ export class Proposer {
   /** Call after a log rollback or a change of leader, which may have lost the proposed genesis, level or tick entry. */
   restart(): void {
     this.#raised = undefined;
-    this.#ticked.index = 0;
+    this.#ticked = NO_TICK;
     this.#isGenesisProposed = false;
   }
 

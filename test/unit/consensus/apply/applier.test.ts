@@ -26,6 +26,9 @@ class FakeShard {
   isDone = true;
   hasBacklog = false;
   waitingBytes = 0;
+  needsTime(): boolean {
+    return false;
+  }
   mark({ index, timeMs }: Mark): void {
     this.seen.push(`mark ${index} at ${timeMs}`);
   }

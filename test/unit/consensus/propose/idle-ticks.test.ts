@@ -1,4 +1,4 @@
-/** The entries of an idle leader. */
+/** The tick entries of a leader. */
 import { expect, it } from 'vitest';
 import { SteadyClock } from '../../../../src/base/steady-clock.js';
 import { IDLE_LOG_LEVEL } from '../../../../src/config/commands/levels.js';
@@ -13,9 +13,10 @@ function leader(level = IDLE_LOG_LEVEL) {
   const shard = { nextExpiry: Number.POSITIVE_INFINITY };
   const shards = [{ ...shard }, shard];
   const uncommitted = new Uncommitted({ uncommittedMs: 0, stallsAt: 0 }, () => 0);
+  const applier = { level, timeMs: 0, genesis: {} };
   const parts = {
     raft,
-    applier: { level, timeMs: 0, genesis: {} },
+    applier,
     uncommitted,
     clock,
     monotonic,
@@ -31,7 +32,7 @@ function leader(level = IDLE_LOG_LEVEL) {
     return raft.lastIndex - before;
   };
   entriesIn(1);
-  return { time, clock, raft, shard, entriesIn };
+  return { time, clock, raft, applier, shard, entriesIn };
 }
 
 it('appends one tick after any other entry, and then nothing', () => {
@@ -49,6 +50,20 @@ it('ticks from the next expiry on, until the shard has freed the key', () => {
   expect(entriesIn(2)).toBe(2);
   shard.nextExpiry = Number.POSITIVE_INFINITY;
   expect(entriesIn(60)).toBe(0);
+});
+
+it('ticks once for each due expiry, however recent the last entry is', () => {
+  const { shard, clock, applier, entriesIn } = leader();
+  const ticksAmidWrites = () =>
+    Array.from({ length: 4 }, () => {
+      applier.timeMs = clock.now();
+      return entriesIn(0.05);
+    });
+  expect(ticksAmidWrites()).toEqual([0, 0, 0, 0]);
+  for (let round = 0; round < 3; round++) {
+    shard.nextExpiry = clock.now() + 64;
+    expect(ticksAmidWrites()).toEqual([0, 1, 0, 0]);
+  }
 });
 
 it('records a forward jump of the clock', () => {
