@@ -8,6 +8,8 @@ export interface BinSizes {
   readonly keys: readonly number[];
   /** An estimate of the memory in use. */
   readonly bytes: readonly number[];
+  /** An estimate of what the cold keys' values take in the disk cache. */
+  readonly diskBytes: readonly number[];
   /** Client commands that this node has run since it started. May be estimated from a sample. */
   readonly requests: readonly number[];
 }

@@ -18,7 +18,7 @@ const SMOOTHING_MS = 5000;
 
 /** Turns a node's counters into the load of each bin. */
 class LoadMeter {
-  #sizes: BinSizes = { keys: [], bytes: [], requests: [] };
+  #sizes: BinSizes = { keys: [], bytes: [], diskBytes: [], requests: [] };
   #rates: readonly number[] = [];
   #at: number | undefined;
 
@@ -44,8 +44,9 @@ class LoadMeter {
   );
 
   loadOf(bin: number): BinLoad {
-    const { keys, bytes } = this.#sizes;
-    return { bin, keys: keys[bin] ?? 0, bytes: bytes[bin] ?? 0, requests: Math.round(this.#rates[bin] ?? 0) };
+    const { keys, bytes, diskBytes } = this.#sizes;
+    const load = { bin, keys: keys[bin] ?? 0, bytes: bytes[bin] ?? 0, requests: Math.round(this.#rates[bin] ?? 0) };
+    return diskBytes[bin] ? { ...load, diskBytes: diskBytes[bin] } : load;
   }
 }
 

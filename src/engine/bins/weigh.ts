@@ -1,7 +1,8 @@
-/** Measures the memory of some keys by bin, for the estimates of partition/data/census.ts. */
+/** Measures the size of some keys by bin, for the estimates of partition/data/census.ts. */
 import { lastInteger, readInteger } from "../command/arguments";
 import { firstArg, logicalDatabase, root } from "../command/context";
 import { bytesOfItem } from "../command/object";
+import { isCold, stubOf } from "../disk/stub";
 import { BINS } from "../layout/bins";
 import { SCRATCH_TEXT } from "../layout/memory";
 import { WEIGHT_ENTRY } from "../layout/transfer";
@@ -23,9 +24,11 @@ export function weighCommand(): void {
   for (let keys: u32 = 0, segments: u32 = 0; keys < KEYS_PER_STEP && segments < SEGMENTS_PER_STEP; segments++) {
     prefix = listSegment(root, prefix);
     for (let i: u32 = 0; i < listed; i++) {
-      const entry = SCRATCH_TEXT + binOfItem(logicalDatabase, listedItem(i)) * WEIGHT_ENTRY;
+      const item = listedItem(i);
+      const entry = SCRATCH_TEXT + binOfItem(logicalDatabase, item) * WEIGHT_ENTRY;
       store<f64>(entry, load<f64>(entry) + 1);
-      store<f64>(entry, load<f64>(entry, 8) + <f64>bytesOfItem(listedItem(i)), 8);
+      store<f64>(entry, load<f64>(entry, 8) + <f64>bytesOfItem(item), 8);
+      if (isCold(item)) store<f64>(entry, load<f64>(entry, 16) + <f64>stubOf(item).bytes, 16);
     }
     keys += listed;
     if (prefix == 0) break;

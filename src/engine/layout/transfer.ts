@@ -33,5 +33,5 @@ export const EXPORT_AWAITS_DISK: u32 = 4;
 export const RECORDS_MALFORMED: u32 = 1;
 export const RECORDS_NO_MEMORY: u32 = 2;
 
-/** `_weigh` replies with these for each bin: f64 keys | f64 bytes. */
-export const WEIGHT_ENTRY: u32 = 16;
+/** `_weigh` replies with these for each bin: f64 keys | f64 bytes in memory | f64 bytes in the disk cache. */
+export const WEIGHT_ENTRY: u32 = 24;

@@ -68,6 +68,23 @@ describe.each(SEEDS)('the balancer, seed %i', (seed) => {
     expect(binsOf(world.map, c)).toEqual([]);
   });
 
+  it('leaves bins alone whose values differ only in being in memory or in a disk cache', () => {
+    const world = settled(seed, 4, 4 * GIB);
+    const hot = binsOf(world.map, world.ids[0] as string).slice(0, 16);
+    world.hotPart = (bin) => (hot.includes(bin) ? 1 : 0.05);
+    expect(world.run(120)).toEqual([]);
+  });
+
+  it('counts the values in a disk cache towards the size of a move', () => {
+    const world = settled(seed, 2, 16 * GIB);
+    world.hotPart = () => 0.05;
+    world.run(10);
+    world.add();
+    const sizes = world.run(200).map(({ bins }) => world.sumOf(bins, 'bytes'));
+    expect(sizes.length).toBeGreaterThan(3);
+    expect(Math.max(...sizes)).toBeLessThan(1.2 * GIB);
+  });
+
   it('evens out skewed bins, and then rests in spite of noise', () => {
     const world = settled(seed, 5, 4 * GIB, ({ random }) => (random.chance(0.1) ? 5 : random.between(20, 100) / 100));
     world.noise = 0.3;

@@ -51,6 +51,8 @@ export class World {
   noise = 0;
   /** The groups are full caches: each bin's size tends to an equal part of its group's memory. */
   evicts = false;
+  /** With a disk cache: the part of a bin's bytes that is in memory. */
+  hotPart: (bin: number) => number = () => 1;
   now = 0;
   map!: ClusterMap;
   readonly #members = new Map<string, Member>();
@@ -166,7 +168,9 @@ export class World {
     const bins = binsOf(this.map, group).map((bin) => {
       const load = this.loads[bin] as Load;
       const measured = 1 - Math.exp(((this.#movedAt.get(bin) ?? Number.NEGATIVE_INFINITY) - this.now) / METER_MS);
-      return { bin, ...load, requests: load.requests * measured * ofGroup * off() };
+      const bytes = load.bytes * this.hotPart(bin);
+      const requests = load.requests * measured * ofGroup * off();
+      return { bin, keys: load.keys, bytes, diskBytes: load.bytes - bytes, requests };
     });
     return {
       ...{ group, leader: group, exports: moves.length, maxBytes, bins, nodes: [], moves: moves.slice(-16) },

@@ -1,5 +1,7 @@
 /** The disk cache on a disk whose reads and writes end when the test says so. */
 import { describe, expect, it } from 'vitest';
+import type { DataParts } from '../../../src/coordinator/partition/data/calls.js';
+import { Census } from '../../../src/coordinator/partition/data/census.js';
 import { BURST, GRANTED, SPENT } from '../../../src/disk/memory.js';
 import { diskCounts, noise, SPILLS_ALL } from '../../support/disk-cache.js';
 import { checkQueues } from '../../support/queues.js';
@@ -73,6 +75,21 @@ it('counts a cold value of over 1 MiB with at least its length', async () => {
   await housekeep(stack);
   expect((await counts(stack)).keys).toBe(1);
   checkQueues(stack);
+});
+
+it('weighs the values in the file for the balancer, apart from those in memory', async () => {
+  const stack = newCache();
+  for (const { exports } of stack.shards) exports.countSlots();
+  await fill(stack, names('k', 5000));
+  const cold = (await counts(stack)).keys;
+  const sizes = new Census({ ports: stack.ports, internal: stack.internal } as DataParts).sizes();
+  await stack.settle();
+  const { keys, bytes, diskBytes } = await sizes;
+  expect(cold).toBeGreaterThan(2500);
+  expect(diskBytes.reduce((sum, each) => sum + each) / (cold * BYTES)).toBeCloseTo(1, 1);
+  const perKey = keys.flatMap((count, bin) => (count ? ((bytes[bin] ?? 0) + (diskBytes[bin] ?? 0)) / count : []));
+  expect(Math.min(...perKey)).toBeGreaterThan(BYTES);
+  expect(Math.max(...perKey)).toBeLessThan(1.1 * BYTES);
 });
 
 it('writes a value that has come back again only if it has changed', async () => {

@@ -21,10 +21,14 @@ const STEADY_PART = 1 / 16;
 const STEADY_CALLS = 8;
 const HASHES = 2 ** 32;
 
+/** The sizes that are estimated from samples. */
+const SIZES = ['bytes', 'diskBytes'] as const;
+
 /** The keys that one call has weighed. `share` is their part of all hashes. */
 interface Sample {
   readonly keys: Float64Array;
   readonly bytes: Float64Array;
+  readonly diskBytes: Float64Array;
   share: number;
 }
 
@@ -61,6 +65,7 @@ export class Census {
     return shards.reduce((a, b) => ({
       keys: add(a.keys, b.keys),
       bytes: add(a.bytes, b.bytes),
+      diskBytes: add(a.diskBytes, b.diskBytes),
       requests: add(a.requests, b.requests),
     }));
   }
@@ -72,7 +77,7 @@ class ShardCensus {
   /** By database. */
   readonly #laps = new Map<number, Lap>();
   /** The bytes of a key, by bin. */
-  readonly #averages = new Float64Array(BINS);
+  readonly #averages = { bytes: new Float64Array(BINS), diskBytes: new Float64Array(BINS) };
   /** The counters at the last call, and at the last change of size. */
   #last: Counts | undefined;
   #resized: Counts | undefined;
@@ -92,7 +97,9 @@ class ShardCensus {
     // An idle shard needs only one lap.
     for (const [database, lap] of this.#laps)
       if (lap.steadyShare < 1 || (isTurn && lap.unchangedShare < 1)) await this.#advance(database, lap);
-    return { keys, requests, bytes: keys.map((count, bin) => Math.round(count * (this.#averages[bin] as number))) };
+    const scaled = (averages: Float64Array): number[] =>
+      keys.map((count, bin) => Math.round(count * (averages[bin] as number)));
+    return { keys, requests, bytes: scaled(this.#averages.bytes), diskBytes: scaled(this.#averages.diskBytes) };
   }
 
   #note(counts: Counts): void {
@@ -117,18 +124,25 @@ class ShardCensus {
     lap.unchangedShare += sample.share;
     lap.steadyShare += sample.share;
     while (sum(samples.slice(1), ({ share }) => share) >= 1) samples.shift();
-    const totals = binsOfDatabase(database).map((bin) => ({
-      bin,
-      keys: sum(samples, ({ keys }) => keys[bin] as number),
-      bytes: sum(samples, ({ bytes }) => bytes[bin] as number),
-    }));
-    // A bin that no sample has met is taken to be like the others.
-    const usual = sum(totals, ({ bytes }) => bytes) / (sum(totals, ({ keys }) => keys) || 1);
-    for (const { bin, keys, bytes } of totals) this.#averages[bin] = keys === 0 ? usual : bytes / keys;
+    for (const size of SIZES) {
+      const totals = binsOfDatabase(database).map((bin) => ({
+        bin,
+        keys: sum(samples, ({ keys }) => keys[bin] as number),
+        bytes: sum(samples, (each) => each[size][bin] as number),
+      }));
+      // A bin that no sample has met is taken to be like the others.
+      const usual = sum(totals, ({ bytes }) => bytes) / (sum(totals, ({ keys }) => keys) || 1);
+      for (const { bin, keys, bytes } of totals) this.#averages[size][bin] = keys === 0 ? usual : bytes / keys;
+    }
   }
 
   async #weigh(database: number, lap: Lap): Promise<Sample> {
-    const sample = { keys: new Float64Array(BINS), bytes: new Float64Array(BINS), share: 0 };
+    const sample = {
+      keys: new Float64Array(BINS),
+      bytes: new Float64Array(BINS),
+      diskBytes: new Float64Array(BINS),
+      share: 0,
+    };
     const most = database === 0 ? Math.ceil(SLOT_STEPS / this.#parts.ports.length) : 1;
     for (let steps = most; steps > 0 && sample.share < 1; steps--) {
       const from = lap.prefix;
@@ -136,10 +150,9 @@ class ShardCensus {
         number,
         Buffer,
       ];
-      for (const bin of ALL_BINS) {
-        sample.keys[bin] = (sample.keys[bin] as number) + weights.readDoubleLE(bin * WEIGHT_ENTRY);
-        sample.bytes[bin] = (sample.bytes[bin] as number) + weights.readDoubleLE(bin * WEIGHT_ENTRY + 8);
-      }
+      for (const [field, totals] of [sample.keys, sample.bytes, sample.diskBytes].entries())
+        for (const bin of ALL_BINS)
+          totals[bin] = (totals[bin] as number) + weights.readDoubleLE(bin * WEIGHT_ENTRY + 8 * field);
       sample.share += ((next || HASHES) - from) / HASHES;
       lap.prefix = next;
     }

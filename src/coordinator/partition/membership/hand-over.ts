@@ -7,6 +7,7 @@ import { monotonic } from '../../../base/system/clocks.js';
 import { partingMove, roomOf } from '../plan/drain.js';
 import { type GroupView, isOrphan, upGroups } from '../plan/view.js';
 import { binsOf, findGroup, type GroupId } from '../protocol/map.js';
+import { type BinLoad, sizeOf } from '../protocol/report.js';
 import type { GroupState } from '../protocol/state.js';
 import { currentView, type MembershipParts, type OwnGroup } from './own-group.js';
 
@@ -16,6 +17,10 @@ const COPY_PART = 0.8;
 const FAILURES_WITH_KEYS = 3;
 const FAILURES_MAX = 5;
 const POLL_MS = 5;
+
+/** At least 1, so that it can divide. */
+const sum = (loads: readonly BinLoad[], of: (load: BinLoad) => number): number =>
+  loads.reduce((total, load) => total + of(load), 1);
 
 /** The keys that went with the bins. Undefined if the group has not retired. */
 export type HandedOver = 'all' | 'the hottest' | undefined;
@@ -122,12 +127,12 @@ export class HandOver {
     const target = targets.find(({ id }) => id === to) as GroupView;
     if (target.report?.isImporting === true) return after(10 * POLL_MS);
     const { failures = 0, room = await this.#roomOf(target) } = this.#targets.get(to) ?? {};
-    const loads = source.report?.bins.filter(({ bin }) => bins.includes(bin)) ?? [];
+    const all = source.report?.bins ?? [];
+    const loads = all.filter(({ bin }) => bins.includes(bin));
     // Keys that are too new to be measured must get time too.
-    const sum = (field: 'bytes' | 'keys'): number => loads.reduce((total, load) => total + load[field], 1);
-    const ms = (until - monotonic()) * Math.max(sum('bytes') / (source.bytes + 1), 1 / (2 * targets.length));
+    const ms = (until - monotonic()) * Math.max(sum(loads, sizeOf) / sum(all, sizeOf), 1 / (2 * targets.length));
     // A short key takes far more memory than its record has bytes.
-    const keyBytes = sum('bytes') / sum('keys');
+    const keyBytes = sum(loads, ({ bytes }) => bytes) / sum(loads, ({ keys }) => keys);
     await own.move(to, bins, { ms, bytes: failures < FAILURES_WITH_KEYS ? room : 0, keys: room / keyBytes });
     await this.#waitWhile(() => mover.isBusy);
     const { phase, error = '', sentBytes = 0, sentKeys = 0, isCut = false } = mover.reports.at(-1) ?? {};

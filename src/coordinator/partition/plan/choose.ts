@@ -3,6 +3,7 @@
  * minimum, so under a steady load the moves come to an end.
  */
 import type { GroupId } from '../protocol/map.js';
+import { sizeOf } from '../protocol/report.js';
 import { add, combined, type Holder, type Scales, type Weights } from './scales.js';
 
 /** No move fills a group beyond this part of its memory, unless it evicts. */
@@ -79,14 +80,14 @@ function gather(
   const left = new Set(from.bins);
   const owned = new Set(to.bins);
   const bins: number[] = [];
-  const room = (targetBytes || Number.POSITIVE_INFINITY) - scales.bytesOf(to.bins);
+  let room = (targetBytes || Number.POSITIVE_INFINITY) - scales.bytesOf(to.bins);
   let [source, target] = [scales.excessOf(from), scales.excessOf(to)];
   const most = Math.min(moveBytes, (to.hasGuests && SHARED_MOVE_PART * to.maxBytes) || moveBytes);
   for (let bytes = 0; bytes < most;) {
     let [best, bestScore] = [-1, 0];
     for (const bin of left) {
-      const size = scales.loadOf(bin).bytes;
-      if (size !== 0 && bytes + size > room) continue;
+      const memory = scales.loadOf(bin).bytes;
+      if (memory !== 0 && memory > room) continue;
       const score = preference(bin, left, owned) * rate(scales.weightOf(bin), source, target, bins.length);
       if (score > bestScore) [best, bestScore] = [bin, score];
     }
@@ -94,7 +95,8 @@ function gather(
     left.delete(best);
     owned.add(best);
     bins.push(best);
-    bytes += scales.loadOf(best).bytes;
+    bytes += sizeOf(scales.loadOf(best));
+    room -= scales.loadOf(best).bytes;
     [source, target] = [add(source, scales.weightOf(best), -1), add(target, scales.weightOf(best))];
   }
   return bins.length === 0 ? undefined : { from: from.id, to: to.id, bins: bins.sort((a, b) => a - b) };

@@ -32,12 +32,7 @@ export class Loads {
         const before = (load ?? reported).requests;
         const step =
           now - since < RATE_SETTLE_MS ? Math.max(0, reported.requests - before) : reported.requests - before;
-        entry.load = {
-          bin: reported.bin,
-          keys: reported.keys,
-          bytes: reported.bytes,
-          requests: before + weight * step,
-        };
+        entry.load = { ...reported, requests: before + weight * step };
       }
     }
   }

@@ -5,7 +5,7 @@
 import { SLOT_BINS } from '../../../engine/layout/bins.js';
 import { isGuest } from '../../../rings/messages/guest-address.js';
 import type { GroupId } from '../protocol/map.js';
-import type { BinLoad } from '../protocol/report.js';
+import { type BinLoad, sizeOf } from '../protocol/report.js';
 import type { GroupView } from './view.js';
 
 /** One number for each measure. */
@@ -51,12 +51,12 @@ export function holderOf({ id, bins, nodes, maxBytes, report }: GroupView, isEmp
  * The least that a bin of database 0 counts for. Full caches have equal sizes however many bins they have, and an inherited
  * bin is empty only at first. So where groups evict, it is the median in the group whose bins have had the most room.
  */
-function typicalOf(holders: readonly Holder[], sizeOf: (bin: number) => number): number {
+function typicalOf(holders: readonly Holder[], amountOf: (bin: number) => number): number {
   if (!holders.every(({ evicts }) => evicts)) return 0;
   const sizes = holders.map(({ bins }) =>
     bins
       .filter((bin) => bin < SLOT_BINS)
-      .map(sizeOf)
+      .map(amountOf)
       .sort((a, b) => a - b),
   );
   return Math.max(
@@ -83,13 +83,13 @@ export class Scales {
     // A bin can't be divided, so requests beyond one group's share are no reason to move the bins around it.
     const hottest = loads.reduce((sum, { requests }) => sum + requests, 0) / this.count;
     const least = [
-      typicalOf(holders, (bin) => loadOf(bin).bytes),
+      typicalOf(holders, (bin) => sizeOf(loadOf(bin))),
       typicalOf(holders, (bin) => loadOf(bin).keys),
       0,
     ] as const;
-    const amounts = loads.map(({ bin, bytes, keys, requests }) => {
-      const amount: Weights = [bytes, keys, Math.min(requests, hottest)];
-      return bin < SLOT_BINS ? each((i) => Math.max(amount[i], least[i]) + BASE[i] / SLOT_BINS) : amount;
+    const amounts = loads.map((load) => {
+      const amount: Weights = [sizeOf(load), load.keys, Math.min(load.requests, hottest)];
+      return load.bin < SLOT_BINS ? each((i) => Math.max(amount[i], least[i]) + BASE[i] / SLOT_BINS) : amount;
     });
     const total = amounts.reduce((sum, amount) => add(sum, amount), [0, 0, 0]);
     for (const [at, { bin }] of loads.entries()) {

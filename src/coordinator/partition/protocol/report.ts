@@ -25,9 +25,17 @@ export interface MoveReport extends MoveId {
 export interface BinLoad {
   readonly bin: number;
   readonly keys: number;
+  /** In memory. */
   readonly bytes: number;
+  /** In the disk cache. Left out if 0, and by earlier releases. */
+  readonly diskBytes?: number;
   /** Per second, smoothed. */
   readonly requests: number;
+}
+
+/** The bytes that a move of the bin carries. Which of them are in memory depends only on what was used last. */
+export function sizeOf({ bytes, diskBytes = 0 }: BinLoad): number {
+  return bytes + diskBytes;
 }
 
 export interface NodeReport {

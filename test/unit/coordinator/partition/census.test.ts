@@ -16,7 +16,9 @@ async function weighedShard() {
   const call = async () => {
     shard.weighings++;
     const weights = Buffer.alloc(BINS * WEIGHT_ENTRY);
-    weights.set(new Uint8Array(new Float64Array(shard.keys.flatMap((keys) => [keys, keys * shard.keyBytes])).buffer));
+    weights.set(
+      new Uint8Array(new Float64Array(shard.keys.flatMap((keys) => [keys, keys * shard.keyBytes, 0])).buffer),
+    );
     return { payload: Buffer.from(`*2\r\n:0\r\n$${weights.length}\r\n${weights.toString('latin1')}\r\n`, 'latin1') };
   };
   const census = new Census({ ports: [{ shard: 0, engine: { exports } }], internal: { call } } as unknown as DataParts);
