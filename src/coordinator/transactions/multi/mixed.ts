@@ -24,7 +24,14 @@ import type { ScriptTask } from '../scripts/task.js';
 import { isObserved, mayHaveLostRights } from './conditions.js';
 import { runLocal } from './local-commands.js';
 import type { TransactionParts } from './parts.js';
-import { checkAgain, decodeQueued, mustFollow, prepareScript, type QueuedCommand } from './queued-command.js';
+import {
+  checkAgain,
+  decodeQueued,
+  mustFollow,
+  prepareScript,
+  type QueuedCommand,
+  setsOption,
+} from './queued-command.js';
 import { noteDuration, runFrames, Transaction } from './transaction.js';
 
 export class MixedTransaction<Parts extends TransactionParts> extends Transaction<Parts> {
@@ -159,7 +166,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
   *runOrDefer(queued: QueuedCommand, execution: Execution, isLogged = false): Work<void> {
     const { name } = queued.command;
     // These change who gets a key event, which must not affect the events of earlier commands.
-    if (name === 'config|set' || name.endsWith('subscribe')) yield* execution.publishKeyEvents();
+    if (setsOption(queued, 'notify-keyspace-events') || name.endsWith('subscribe')) yield* execution.publishKeyEvents();
     // With a log, DEBUG would use the shards on this node alone.
     if (this.#follows(queued) || (isLogged && name === 'debug'))
       this.#following.push({ before: this.reply.take(), queued });

@@ -109,14 +109,18 @@ export function* mayWrite(server: TransactionParts, client: Client, queue: Comma
   return false;
 }
 
+export function setsOption({ command, words }: QueuedCommand, option: string): boolean {
+  return command.name === 'config|set' && words.some((word) => word.toLowerCase() === option);
+}
+
 const WAITING = ['bgsave', 'bgrewriteaof', 'wait', 'waitaof', 'hotkeys', 'hotkeys|count', 'bigkeys', 'memory|purge'];
 const WAITING_DEBUG = ['reload', 'digest', 'set-active-expire', 'shard', 'config-rewrite-force-all'];
 
 /** Whether an acceptor command may wait for the shards' threads or the log. It then runs when the shards are free. */
-export function mustFollow({ access, replication }: TransactionParts, { command, words }: QueuedCommand): boolean {
-  const { name, container } = command;
-  if (name === 'debug') return WAITING_DEBUG.includes((words[0] as string).toLowerCase());
-  if (name === 'config|set' && words.some((word) => word.toLowerCase() === 'appendonly')) return true;
+export function mustFollow({ access, replication }: TransactionParts, queued: QueuedCommand): boolean {
+  const { name, container } = queued.command;
+  if (name === 'debug') return WAITING_DEBUG.includes((queued.words[0] as string).toLowerCase());
+  if (setsOption(queued, 'appendonly')) return true;
   // These would wait for another client's change, which may be that one.
   if (container === 'config' || container === 'acl') return !access.changes.isIdle;
   if (container === 'script' || container === 'function') return replication() !== undefined;
