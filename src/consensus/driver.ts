@@ -94,7 +94,7 @@ export class Driver {
     router.refuseIfDown();
     if (outage.isOn && !outage.isAlone)
       reads.refuse("CLUSTERDOWN this node can't write its log and gets nothing new: ask another one");
-    // Only an idle follower may delay waking the shards. Reads on a leader and pending reads need the latest writes.
+    // A follower may delay waking its shards, unless reads or waiting clients need the latest writes.
     const isAwaited = raft.role === 'leader' || !reads.isEmpty || lane.listeners.get() !== 0;
     applier.mayDelayWake = recovery.isComplete && !isAwaited && !this.#hasTicked;
     this.#hasTicked = false;

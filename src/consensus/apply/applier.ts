@@ -329,7 +329,7 @@ export class Applier {
       this.#waitFor({ type: 'local', index, data: ownBytes(data.byteLength), isOwn });
       return;
     }
-    // No tick entry may come for a due shard: writes may have freed its keys on a leader that divides them differently.
+    // Any entry gives its time to the due shards: the leader ticks only for its own, and may divide its keys differently.
     for (const shard of shards) if (shard.needsTime(this.timeMs)) shard.mark(this.#mark(index));
     if (head.kind === LOG_BATCHES && shards.length > 1 && head.shards !== shards.length) {
       this.#reroute(rerouter.route(data, this.#mark(index), genesis.hashKey));
