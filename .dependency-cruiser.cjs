@@ -42,7 +42,7 @@ module.exports = {
     {
       name: 'lua-knows-no-server',
       from: { path: folder('coordinator/lua') },
-      to: { path: '^dist/', pathNot: `${folder('coordinator/lua')}|${HELPERS}` },
+      to: { path: '^dist/', pathNot: `${folder('coordinator/lua')}|${HELPERS}|^dist/base/system/bytes\\.js` },
     },
     {
       name: 'layout-imports-nothing',

@@ -1,10 +1,10 @@
 /** The test projects, in the order in which they run. `npm test` runs those named quick-*, unless it is given files. */
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { LONGEST, QUICK_SERVERS, SLOW_UNITS } from './test/tiers.mjs';
 
-// Node.js 20 parses these certificates whenever it starts, which triples its start time. No test needs them.
+// Each process would parse these certificates, and no test needs them.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
 /**
@@ -13,7 +13,7 @@ delete process.env.NODE_EXTRA_CA_CERTS;
  */
 const COMPILED = {
   find: /^(?:\.\.\/)+src\/(?!.*\bbrowser\/)(.+\.js)$/,
-  replacement: `${fileURLToPath(new URL('dist', import.meta.url))}/$1`,
+  replacement: `${join(import.meta.dirname, 'dist')}/$1`,
 };
 
 const COMMON = {

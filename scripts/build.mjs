@@ -5,24 +5,24 @@
  *   --dev      a development build is enough
  *   --to-run   builds no engine only for tests, which need one with assertions
  *   --force    rebuilds everything
- *   --prepare  for npm's `prepare`, which skips this file in an unpacked package
+ *   --prepare  for `npm ci`. Its hook is `postprepare`, because npm takes `prepare` for an install script of the package
  */
-import { existsSync, realpathSync } from 'node:fs';
-import { sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { build } from './build/steps.mjs';
 
 const has = (flag) => process.argv.includes(flag);
 
-/** npm also runs `prepare`, and not `prepack`, to install this package from Git. It was then called elsewhere. */
-const isCalledInClone = () => (realpathSync(process.env.INIT_CWD ?? '.') + sep).startsWith(realpathSync('.') + sep);
+/** To install this package from Git, npm runs `npm install` in a clone of its own with this variable, but no `prepack`. */
+const isInstalledFromGit = process.env._PACOTE_NO_PREPARE_ !== undefined;
 
 function variant() {
   if (has('--dev')) return 'development';
-  return has('--quick') || (has('--prepare') && isCalledInClone()) ? 'quick' : 'full';
+  return has('--quick') || (has('--prepare') && !isInstalledFromGit) ? 'quick' : 'full';
 }
 
-process.chdir(fileURLToPath(new URL('../', import.meta.url)));
+process.chdir(join(import.meta.dirname, '../'));
 if (has('--prepare') && !existsSync('node_modules/assemblyscript')) {
   console.log('Not built: the development dependencies are not installed.');
 } else if (!(await build({ variant: variant(), isForTests: !has('--to-run'), isForced: has('--force') }))) {

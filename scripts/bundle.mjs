@@ -5,7 +5,6 @@
  */
 import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import { requireLater, toCommonJs } from './bundle/common-js.mjs';
 import { ENGINE_FILE, takeEngine } from './bundle/engine-file.mjs';
@@ -22,7 +21,7 @@ import { timeModules } from './bundle/time-modules.mjs';
 import { copyTypes } from './bundle/types.mjs';
 import { UNSANDBOXED, unsandboxed } from './bundle/unsandboxed.mjs';
 
-const ROOT = fileURLToPath(new URL('../', import.meta.url));
+const ROOT = join(import.meta.dirname, '../');
 const DIST = join(ROOT, 'dist');
 const LIB = join(DIST, 'lib');
 
@@ -30,8 +29,7 @@ const OPTIONS = {
   absWorkingDir: ROOT,
   bundle: true,
   platform: 'node',
-  // The package requires Node.js 26, but programs of earlier releases run it on 20.19 and later, and must go on working.
-  target: 'node20',
+  target: 'node26',
   minifySyntax: true,
   legalComments: 'none',
   metafile: true,

@@ -6,11 +6,10 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { cycles, importGraph, layerViolations } from './imports/graph.mjs';
 import { LAYERS } from './imports/layers.mjs';
 
-const ROOT = fileURLToPath(new URL('../', import.meta.url));
+const ROOT = join(import.meta.dirname, '../');
 /** Where `src` is compiled for the check. The build's `dist` will not do: it has bundles, and may have stale modules. */
 const COMPILED = join(ROOT, '.cache/lint');
 /** With fewer modules than this, the checker has missed the program. */

@@ -15,9 +15,10 @@ import { AREAS, CONNECTIONS, GATE, SITES } from '../test/tiers.mjs';
 import { filesToRepeat, judge, readReport } from './ci/outcome.mjs';
 import { missingDebianPackages, PEERS_BIN } from './ci/programs.mjs';
 import { runInGroup } from './ci/run.mjs';
+import { watchForStall } from './ci/stall.mjs';
 
-/** A command that takes longer hangs. */
-const LIMIT_MS = { gate: 40 * 60_000, all: 240 * 60_000 };
+/** A command hangs if it takes this long without reporting on a test file. */
+const STALL_MS = 40 * 60_000;
 /** Any seed but the gate's makes a run thorough (test/support/seed.ts). */
 const SEEDS = { gate: '1', all: process.env.SEED || '2' };
 const CAUSE_LENGTH = 1000;
@@ -42,9 +43,10 @@ const durations = [];
 async function run(command, args, env = {}, name = [command, ...args].join(' ')) {
   const began = Date.now();
   console.log(`== ${name}`);
+  using stall = watchForStall(folder, STALL_MS);
   const succeeded = await runInGroup(command, args, {
     env: { DEBIAN_FRONTEND: 'noninteractive', SEED: SEEDS[tier], ...env },
-    signal: AbortSignal.timeout(LIMIT_MS[tier]),
+    signal: stall.signal,
   });
   durations.push(`${name}: ${Math.round((Date.now() - began) / 1000)} s`);
   console.log(`== ${durations.at(-1)}`);
@@ -101,7 +103,7 @@ function cpuSeconds() {
 
 /** Installs the programs while the engine of the package is built, which needs one core. Resolves like `runSteps`. */
 async function prepare(...otherScripts) {
-  const scripts = ['build', 'nodes', 'peers', 'frameworks', ...otherScripts].map((name) => ['npm', 'run', name]);
+  const scripts = ['build', 'peers', 'frameworks', ...otherScripts].map((name) => ['npm', 'run', name]);
   const failed = await Promise.all([runSteps(...scripts), installDebianPackages()]);
   process.env.PATH = PEERS_BIN + delimiter + process.env.PATH;
   return failed.flat();

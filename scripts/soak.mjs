@@ -4,12 +4,11 @@
  *   npm run soak -- [--minutes 30] [--seed N] [--out FOLDER] [JOB ...]
  */
 import { randomInt } from 'node:crypto';
-import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { ALL_FILES } from '../test/tiers.mjs';
-import { MAJORS, programOf } from './ci/node-versions.mjs';
 import { lacksForWine, PEERS_BIN } from './ci/programs.mjs';
 import { ROOT, runInGroup } from './ci/run.mjs';
 import { findSuite, hasTcl } from './redis-suite/suite.mjs';
@@ -57,7 +56,6 @@ const JOBS = {
 /** What a job needs and this machine lacks. */
 const LACKS = {
   'redis-suite': (findSuite() === undefined || !hasTcl()) && 'tclsh and REDIS_SUITE (docs/contribute/test-suites.md)',
-  'io-threads': !existsSync(programOf(MAJORS.at(-1))) && 'npm run nodes',
   wine: lacksForWine(),
 };
 

@@ -22,11 +22,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 
 const TESTS = JSON.parse(readFileSync(new URL('./memcached-tests.json', import.meta.url), 'utf8'));
-const STAND_IN = fileURLToPath(new URL('./memcached-stand-in.mjs', import.meta.url));
+const STAND_IN = join(import.meta.dirname, 'memcached-stand-in.mjs');
 const TEST_SECONDS = 240;
 /** Maximum number of failures listed per test. */
 const NAMED_MOST = 12;

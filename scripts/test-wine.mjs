@@ -19,7 +19,7 @@ if (lack) {
   console.error(`this needs ${lack}`);
   process.exit(2);
 }
-if (!existsSync(WINDOWS_NODE)) installFromConda('nodejs=22', join(WINDOWS_NODE, '..'), '--platform', 'win-64');
+if (!existsSync(WINDOWS_NODE)) installFromConda('nodejs=26', join(WINDOWS_NODE, '..'), '--platform', 'win-64');
 await build({
   absWorkingDir: ROOT,
   entryPoints: ['test/windows/smoke.ts'],

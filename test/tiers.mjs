@@ -36,6 +36,7 @@ export const SLOW_UNITS = [
     'database-memory deleted-memory eviction-sizes many-keys many-keys-amid-others memory memory-limit scan shared-budget tags tag-tracking',
   ),
   ...filesIn('unit/engine', 'compression curve disk-cache eviction-recent long-compression search/ranges'),
+  ...filesIn('unit/engine', 'emptied-shard idle-time'),
   ...filesIn('unit/engine/bloom', 'commands payloads'),
   ...filesIn('unit/engine/dict', 'memory model versions'),
   ...filesIn('unit/engine/hash', 'compression model'),
@@ -83,27 +84,27 @@ export const GATE = [
   // Plain HTTP requests against node:http
   ...filesIn('fuzz', 'http/http'),
   // What a full cache keeps
-  ...filesIn('unit/engine', 'disk-cache eviction-recent hash/compression long-compression'),
-  ...filesIn('integration', 'disk-cache diskless/disk-cache'),
+  ...filesIn('unit/engine', 'eviction-recent hash/compression long-compression'),
+  ...filesIn('integration', 'disk-cache full-cache'),
   // The features of one server
   ...filesIn('integration', 'blocking json search/modes functions/stored units/long-scripts memory-limit miss-curve'),
-  ...filesIn('integration', 'disk-cache-figures'),
-  ...filesIn(
-    'integration',
-    'long-reads io-threads unix-socket tls/redis memcached/real chat/chat load/trace load/recording',
-  ),
-  ...filesIn('integration/snapshots', 'backup compressed-hashes follow'),
-  ...filesIn('browser', 'history'),
+  ...filesIn('integration', 'disk-cache-figures system-calls'),
+  ...filesIn('integration', 'long-reads io-threads unix-socket tls/redis memcached/real chat/chat load/trace'),
+  ...filesIn('integration/snapshots', 'backup complete compressed-hashes dump-and-log follow'),
+  ...filesIn('integration', 'http/key-access http/edit search/large-documents'),
+  ...filesIn('browser', 'history key-access'),
   // The package, the manual's examples, other runtimes, and other people's libraries
   ...filesIn('integration', 'readme workflow embed/package run-with-server runtimes'),
-  ...filesIn('integration/adapters', 'object local keyv overwrite semantic'),
+  ...filesIn('integration/adapters', 'object defaults local keyv overwrite semantic'),
   ...filesIn('ecosystem', 'next-handlers programs'),
   // The features of clusters
   ...filesIn('integration/cluster', 'atomic-reads eviction sentinel secret registers snapshots'),
-  ...filesIn('integration/groups', 'growing isolation misses pipelines read-leases split tls zones'),
+  ...filesIn('integration/groups', 'growing isolation leaderless misses pipelines read-leases split tls zones'),
   ...filesIn('integration/diskless', 'overlap'),
   // Faults of one server: a slow reader, a lost client, a crashed thread, a signal, damaged files, too few descriptors
-  ...filesIn('integration', 'backpressure disconnect crash stop snapshots/damaged-snapshots open-files'),
+  ...filesIn('integration', 'backpressure disconnect crash stop process snapshots/damaged-snapshots open-files'),
+  // A stalled client, a blocked one that has gone, and a limit on committed memory
+  ...filesIn('integration', 'stalled-clients blocked-pipelines committed-memory'),
   // kill -9, a full disk, and a wrong clock
   ...filesIn('integration/durable', 'kill full-disk failed-pipeline clock'),
   // Faults of clusters: kills, partitions and pauses; a disk that hangs or is lost; slow links; a suspend
@@ -115,6 +116,7 @@ export const GATE = [
 /** The tests that are about connections. The second tier runs them again on I/O threads. */
 export const CONNECTIONS = [
   ...filesIn('integration', 'protocol backpressure disconnect clients pubsub tracking monitor blocking stop idle'),
+  ...filesIn('integration', 'blocked-pipelines stalled-clients'),
   ...filesIn('integration', 'memcached/clients tls/redis tls/settings tls/rejected-clients groups/tls'),
 ];
 
@@ -147,7 +149,7 @@ export const LONGEST = [
     'fuzz',
     'modes/fast-paths/fast-paths modes/modes modes/pushes/pushes restarts/restarts search/search split/isolation split/split',
   ),
-  ...filesIn('integration', 'adapters/invalidation full-server log-memory runtimes spare-memory'),
+  ...filesIn('integration', 'adapters/invalidation full-server log-memory request-memory runtimes spare-memory'),
   ...filesIn(
     'integration',
     'diskless/copies diskless/deploys diskless/one-copy groups/guests groups/zones snapshots/ways units/admission',

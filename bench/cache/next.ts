@@ -46,9 +46,10 @@ export async function measureNext({ rounds, smoke }: Options, peers: Peers): Pro
   if (!HAS_FRAMEWORKS) throw new UsageError('--next needs `npm run frameworks`');
   const [app, metrics, requests] = [new NextApp('bench/cache/next-app'), new Metrics(), smoke ? 2 : REQUESTS];
   try {
-    await app.build();
+    await app.build({ NO_CACHE: '1' });
     await withServer(ringshardCommand(OURS, []), async ({ port, pid }) => {
-      const sites = await Promise.all([app.start({}), app.start({ REDIS_URL: `redis://127.0.0.1:${port}` })]);
+      const env = { REDIS_URL: `redis://127.0.0.1:${port}` };
+      const sites = await Promise.all([app.start({ ...env, NO_CACHE: '1' }), app.start(env)]);
       await latencies(sites, 1);
       for (const [id, signal] of Object.entries(STATES)) {
         process.kill(pid, signal);

@@ -1,7 +1,7 @@
 /** `npm run bench -- embed`: an embedded server compared with a spawned Redis or Valkey. See `--help`. */
 
 import { execFile } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { RedisPeer } from '../../test/support/installed.js';
 import { REDIS_COLUMNS } from '../support/comparison.js';
@@ -37,7 +37,7 @@ type Round = Readonly<Partial<Record<keyof typeof METRICS, number>>>;
 
 /** Runs in a fresh process, so that nothing is loaded or compiled yet. */
 async function runRound(file: string, ...args: number[]): Promise<Round> {
-  const path = fileURLToPath(new URL(file, import.meta.url));
+  const path = join(import.meta.dirname, file);
   const { stdout } = await promisify(execFile)(process.execPath, [path, ...args.map(String)]);
   return JSON.parse(stdout) as Round;
 }

@@ -1,10 +1,11 @@
 /** The time of a whole Vitest run of small-tests.mjs, with the drop-in client or with ioredis-mock. */
+
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 
-export const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+export const pathOf = (relative: string): string => join(import.meta.dirname, relative);
 const run = promisify(execFile);
 
 export const DROP_IN = pathOf('../../dist/lib/ioredis.js');

@@ -5,11 +5,10 @@
 import { createSocket } from 'node:dgram';
 import { createServer } from 'node:net';
 
-const { streamBaseState, kReadBytesOrError, WriteWrap } = process.binding('stream_wrap');
+const { streamBaseState, kReadBytesOrError } = process.binding('stream_wrap');
 const [port, value] = [Number(process.argv[2]), process.argv[3]];
 const UDP_HEADER = 8;
 const input = Buffer.alloc(64 * 1024);
-const write = Number.parseInt(process.versions.node, 10) >= 24 ? null : new WriteWrap();
 
 /** The reply to the first request in `text`, and that request's length. HTTP is not pipelined. */
 function kindOf(text) {
@@ -35,7 +34,7 @@ const tcp = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
       const [reply, each] = kindOf(input.latin1Slice(0, length));
       replies.set(length, Buffer.from(reply.repeat(length / each)));
     }
-    handle.writeBuffer(write, replies.get(length));
+    handle.writeBuffer(null, replies.get(length));
   };
   handle.useUserBuffer(input);
   handle.readStart();

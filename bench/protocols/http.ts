@@ -1,6 +1,6 @@
 /** HTTP: keys against Webdis and the floor, and Upstash's protocol against a minimal `node:http` server. */
 
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { Redis } from '@upstash/redis';
 import { FLOOR, OURS } from '../support/contestants.js';
 import type { Peers } from '../support/peers.js';
@@ -39,7 +39,7 @@ export function httpKeys(options: Options, { versions, redisPeers: [redis] }: Pe
 
 export function upstash(options: Options): Protocol {
   const flags = ['--http-port', '0', '--upstash-port', '{port}', '--upstash-token', TOKEN];
-  const args = [fileURLToPath(new URL('./bare.mjs', import.meta.url)), '{port}', JSON.stringify({ result: VALUE })];
+  const args = [join(import.meta.dirname, 'bare.mjs'), '{port}', JSON.stringify({ result: VALUE })];
   return {
     commands: [{ name: 'bare', file: process.execPath, args, ready: 'connect' }, ours(...flags)],
     cases: [{ name: 'GET by @upstash/redis, not pipelined', run: (server) => getWithUpstash(server, options) }],

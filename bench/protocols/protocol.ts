@@ -1,5 +1,5 @@
 /** What bench:protocols needs to know of a protocol, and the load that most of them share. */
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { FLOOR } from '../support/contestants.js';
 import { isBounded, lengthArgs, runLoad } from '../support/load.js';
 import type { Measurement } from '../support/rounds.js';
@@ -13,7 +13,7 @@ export const VALUE = 'x'.repeat(VALUE_BYTES);
 export const FLOOR_COMMAND: ServerCommand = {
   name: FLOOR,
   file: process.execPath,
-  args: [fileURLToPath(new URL('floor.mjs', import.meta.url)), '{port}', VALUE],
+  args: [join(import.meta.dirname, 'floor.mjs'), '{port}', VALUE],
 };
 
 export interface Protocol {

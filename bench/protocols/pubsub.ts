@@ -1,6 +1,6 @@
 /** PUBLISH to one and to many subscribers, compared with Redis and Valkey. */
 
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { countText } from '../support/format.js';
 import type { Peers } from '../support/peers.js';
 import { cpuSeconds } from '../support/process-stats.js';
@@ -36,7 +36,7 @@ async function measure(server: RunningServer, load: (typeof LOADS)[number], opti
 
 function relayCommand(payloadBytes: number): ServerCommand {
   const { subscribe, confirmation, publish: request, message } = textsOf(payloadBytes);
-  const file = fileURLToPath(new URL('relay.mjs', import.meta.url));
+  const file = join(import.meta.dirname, 'relay.mjs');
   const args = [file, confirmation, message, '{port}', String(subscribe.length), String(request.length)];
   return { name: 'relay', file: process.execPath, args };
 }

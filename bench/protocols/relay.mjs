@@ -9,7 +9,7 @@ import { createServer } from 'node:net';
 
 const [confirmation, message, ...numbers] = process.argv.slice(2);
 const [port, subscribeBytes, publishBytes] = numbers.map(Number);
-const { streamBaseState, kReadBytesOrError, WriteWrap } = process.binding('stream_wrap');
+const { streamBaseState, kReadBytesOrError } = process.binding('stream_wrap');
 /** Maximum number of messages or replies in one write. */
 const MAX_BATCH = 8192;
 const readBuffer = Buffer.alloc(64 * 1024);
@@ -19,19 +19,7 @@ let reply = '';
 let replies = Buffer.alloc(0);
 let due = 0;
 
-/** From Node 24 on, a write creates its own request object when it needs one. */
-const makesRequests = Number.parseInt(process.versions.node, 10) >= 24;
-let request = makesRequests ? null : newRequest();
-
-function newRequest() {
-  return Object.assign(new WriteWrap(), { oncomplete: () => {} });
-}
-
-function write(handle, bytes) {
-  handle.writeBuffer(request, bytes);
-  // After a partial write, the request object stays in use until the rest is sent.
-  if (!makesRequests && request.getAsyncId() !== -1) request = newRequest();
-}
+const write = (handle, bytes) => handle.writeBuffer(null, bytes);
 
 function flushMessages() {
   const bytes = messages.subarray(0, due * message.length);

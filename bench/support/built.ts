@@ -21,6 +21,7 @@ export { Doorbell } from '../../dist/rings/doorbell.js';
 export { RingConsumer, type RingMemory, RingProducer, recordSize } from '../../dist/rings/ring.js';
 export { DOORBELL, nextExpiry } from '../../dist/rings/shard-rings.js';
 export { ShardPool } from '../../dist/shards/pool.js';
-export { Engine, reserveMemory } from '../../dist/shards/wasm/engine.js';
+export { Engine } from '../../dist/shards/wasm/engine.js';
 export { compileEngine } from '../../dist/shards/wasm/load.js';
+export { reserveMemory } from '../../dist/shards/wasm/memory.js';
 export { writeTables } from '../../dist/shards/wasm/tables.js';

@@ -8,13 +8,11 @@
  */
 import { createServer } from 'node:net';
 
-const { streamBaseState, kReadBytesOrError, WriteWrap } = process.binding('stream_wrap');
+const { streamBaseState, kReadBytesOrError } = process.binding('stream_wrap');
 const DEPTH_MAX = 16;
 /** A request may be this much shorter than `requestBytes`, because its numbers have fewer digits. */
 const SHORTER_MAX = 12;
 const readBuffer = Buffer.alloc(64 * 1024);
-/** From Node 24 on, a write creates its own request object. These writes complete at once and never use it. */
-const request = Number.parseInt(process.versions.node, 10) >= 24 ? null : new WriteWrap();
 
 const kinds = JSON.parse(process.argv[3]).map(({ start, requestBytes, reply }) => ({
   start,
@@ -39,7 +37,7 @@ const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) =>
     const { requestBytes = received } = kind;
     if (received < requestBytes - SHORTER_MAX) return;
     // Rounded, because a number in a request may have a digit more or less.
-    handle.writeBuffer(request, kind.replies[Math.round(received / requestBytes)]);
+    handle.writeBuffer(null, kind.replies[Math.round(received / requestBytes)]);
     received = 0;
   };
   handle.readStart();

@@ -1,5 +1,5 @@
 /** The floor: a server that answers with canned bytes (floor.mjs). No server in Node can be faster with this client. */
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { FLOOR } from './contestants.js';
 import type { Batch } from './drive.js';
 import { encodeRequest, Random } from './requests.js';
@@ -25,13 +25,13 @@ export function floorOfReads(replies: Readonly<Record<string, string>>): ServerC
 }
 
 function commandOf(kinds: readonly object[]): ServerCommand {
-  const file = fileURLToPath(new URL('floor.mjs', import.meta.url));
+  const file = join(import.meta.dirname, 'floor.mjs');
   return { name: FLOOR, file: process.execPath, args: [file, '{port}', JSON.stringify(kinds)] };
 }
 
 /** Three processes, of which the first forwards two requests in three (forwarding-floor.mjs). */
 export async function startForwardingFloor(): Promise<RunningServer> {
-  const file = fileURLToPath(new URL('forwarding-floor.mjs', import.meta.url));
+  const file = join(import.meta.dirname, 'forwarding-floor.mjs');
   const start = (...others: RunningServer[]): Promise<RunningServer> =>
     startServer({
       name: FLOOR,

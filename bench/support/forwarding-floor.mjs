@@ -7,12 +7,11 @@
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 
-const { streamBaseState, kReadBytesOrError, WriteWrap } = process.binding('stream_wrap');
+const { streamBaseState, kReadBytesOrError } = process.binding('stream_wrap');
 const [port, ...others] = process.argv.slice(2).map(Number);
 const OK = Buffer.from('+OK\r\n');
 const BYTES = Array.from({ length: 256 }, (_, count) => Buffer.alloc(count));
 const input = Buffer.alloc(64 * 1024);
-const write = Number.parseInt(process.versions.node, 10) >= 24 ? null : new WriteWrap();
 
 function read(socket, received) {
   const handle = socket._handle;
@@ -30,18 +29,18 @@ async function linkTo(other) {
   await once(socket, 'connect');
   const waiting = [];
   read(socket, (_, replies) => {
-    for (let i = 0; i < replies; i++) waiting.shift().writeBuffer(write, OK);
+    for (let i = 0; i < replies; i++) waiting.shift().writeBuffer(null, OK);
   });
   return (client) => {
     waiting.push(client);
-    socket._handle.writeBuffer(write, BYTES[1]);
+    socket._handle.writeBuffer(null, BYTES[1]);
   };
 }
 
-const owners = [(client) => client.writeBuffer(write, OK), ...(await Promise.all(others.map(linkTo)))];
+const owners = [(client) => client.writeBuffer(null, OK), ...(await Promise.all(others.map(linkTo)))];
 let requests = 0;
 const route = (client) => owners[requests++ % owners.length](client);
-const echo = (link, length) => link.writeBuffer(write, BYTES[length]);
+const echo = (link, length) => link.writeBuffer(null, BYTES[length]);
 
 createServer({ pauseOnConnect: true, noDelay: true }, (socket) =>
   read(socket, others.length === 0 ? echo : route),

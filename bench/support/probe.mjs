@@ -3,7 +3,6 @@
  * acceptor or of the consensus thread, or a round of a shard's duty cycle. SIGUSR2 prints the maxima and the number of
  * the acceptor's full garbage collections, and resets them.
  */
-import { openSync, readSync } from 'node:fs';
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getEnvironmentData, isMainThread, setEnvironmentData, threadId, workerData } from 'node:worker_threads';
 import { ORDER } from '../../dist/engine/layout/control.js';
@@ -17,14 +16,10 @@ if (isMainThread) setEnvironmentData('steps', new SharedArrayBuffer(4 * THREADS_
 const longest = new Uint32Array(getEnvironmentData('steps'));
 const isConsensus = workerData?.settings?.fsync !== undefined;
 const place = isMainThread ? 0 : isConsensus ? 1 : 1 + threadId;
-const schedstat = openSync('/proc/thread-self/schedstat');
-const text = Buffer.alloc(64);
 
-/** This thread's CPU time. Node.js 20 has no `process.threadCpuUsage`. */
 function cpuMicros() {
-  // getrusage makes the kernel update the counter, which otherwise advances only at timer ticks.
-  process.cpuUsage();
-  return Number.parseInt(text.toString('latin1', 0, readSync(schedstat, text, 0, text.length, 0)), 10) / 1000;
+  const { user, system } = process.threadCpuUsage();
+  return user + system;
 }
 
 let since = cpuMicros();

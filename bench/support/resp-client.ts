@@ -29,8 +29,8 @@ export class RespClient {
   readonly #parser: Parser;
   readonly #waiting: Waiting[] = [];
 
-  static async connect(port: number): Promise<RespClient> {
-    const socket = connect({ port, host: '127.0.0.1', noDelay: true });
+  static async connect(at: number | string): Promise<RespClient> {
+    const socket = typeof at === 'string' ? connect(at) : connect({ port: at, host: '127.0.0.1', noDelay: true });
     await new Promise<void>((resolve, reject) => {
       socket.once('connect', resolve);
       socket.once('error', reject);
@@ -103,8 +103,8 @@ export class RespClient {
 }
 
 /** Opens a connection for the duration of `use`. */
-export async function withClient<T>(port: number, use: (client: RespClient) => Promise<T>): Promise<T> {
-  const client = await RespClient.connect(port);
+export async function withClient<T>(at: number | string, use: (client: RespClient) => Promise<T>): Promise<T> {
+  const client = await RespClient.connect(at);
   try {
     return await use(client);
   } finally {

@@ -3,7 +3,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { Child, onEnd, stopChild } from '../../test/support/child.js';
 import { freePort } from '../../test/support/free-port.js';
 import { fileOf, type RedisPeer } from '../../test/support/installed.js';
@@ -41,7 +40,7 @@ export function redisCommand(peer: RedisPeer, options: readonly string[] = []): 
 }
 
 /** The built entry point. */
-export const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+export const MAIN = join(import.meta.dirname, '../../dist/main.js');
 
 /** `options` override the defaults here: as in redis-server, the last occurrence of an option wins. */
 export function ringshardCommand(name: string, options: readonly string[], nodeOptions: readonly string[] = []) {

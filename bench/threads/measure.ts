@@ -1,14 +1,15 @@
 /** Measures the CPU time per GET of a server's main thread: through sockets, and saturated. Linux only. */
-import { readFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { ioThreadsForCores } from '../../dist/config/machine/cores.js';
 import { runRedisBenchmark } from '../support/redis-benchmark.js';
 import { RespClient, withClient } from '../support/resp-client.js';
 import { type RunningServer, ringshardCommand, type ServerCommand, withServers } from '../support/servers.js';
 import SHAPE from './shape.json' with { type: 'json' };
 
-const FEEDER = fileURLToPath(new URL('./feeder.mjs', import.meta.url));
+const FEEDER = join(import.meta.dirname, 'feeder.mjs');
 /** `io-threads auto` on a machine with four cores. */
 export const IO_THREADS = 1 + ioThreadsForCores({ cores: 4, memoryBytes: 0, directory: '' });
 /** A saturated run has this many times the requests, so that it takes about as long. */
@@ -81,18 +82,20 @@ export interface CeilingRound {
 }
 
 /** A round of 100,000 requests takes up to six seconds. */
-export function measureCeiling(rounds = 4, requests = 100_000): Promise<CeilingRound[]> {
+export async function measureCeiling(rounds = 4, requests = 100_000): Promise<CeilingRound[]> {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'ringshard-threads-'));
+  // The feeder would get a TCP connection, and never answer it.
+  const socket = join(folder.path, 'socket');
   const commands = [
     oneShard('without', ['--io-threads', '1']),
     oneShard('defaults', ['--io-threads', String(IO_THREADS)]),
-    oneShard('saturated', ['--io-threads', '2', '--io-threads-min-clients', '1000'], ['--require', FEEDER]),
+    oneShard('saturated', ['--io-threads', '2', '--unixsocket', socket], ['--require', FEEDER]),
   ];
-  return withServers(commands, async (servers) => {
+  return await withServers(commands, async (servers) => {
     const [without, defaults, fed] = servers as [RunningServer, RunningServer, RunningServer];
-    for (const { port } of servers) await withClient(port, storeKeys);
+    for (const at of [without.port, defaults.port, socket]) await withClient(at, storeKeys);
     for (const server of [without, defaults]) await warmUp(server, requests);
-    return withClient(fed.port, async (control) => {
-      await control.send('CONFIG', 'SET', 'io-threads-min-clients', 0);
+    return withClient(socket, async (control) => {
       const results: CeilingRound[] = [];
       while (results.length < rounds) {
         results.push({

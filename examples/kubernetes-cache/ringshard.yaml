@@ -44,14 +44,10 @@ spec:
         - name: ringshard
           image: ringshard
           # Where a pod is not told its zone, its machine counts as one.
-          command: [sh, -c, 'exec ringshard --availability-zone="${ZONE:-$MACHINE}" "$@"', ringshard]
+          command: [sh, -c, 'exec ringshard cache --availability-zone="${ZONE:-$MACHINE}" "$@"', ringshard]
           args:
-            - --cluster-storage=memory
             # The copies of each key. With 3, the loss of a pod costs no keys.
             - --replicas=1
-            - --maxmemory-policy=allkeys-lfu
-            - --cluster-cross-slot=split
-            - --cluster-miss-when-down=yes
             # The service has all pods. The first three are named too, so that they count before they have addresses.
             - --join=ringshard-0.ringshard-nodes:6379,ringshard-1.ringshard-nodes:6379,ringshard-2.ringshard-nodes:6379,ringshard-nodes:6379
             - --node-id=$(POD_NAME)

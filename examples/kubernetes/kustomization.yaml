@@ -14,4 +14,4 @@ images:
   # Build the Dockerfile, push it, and name it here.
   - name: ringshard
     newName: registry.example.com/ringshard
-    newTag: 0.5.0
+    newTag: 0.6.0

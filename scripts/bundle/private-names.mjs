@@ -1,7 +1,7 @@
 /**
  * Turns the private members of the server's inner classes into plain ones, `#name` into `$name`. Lint checks their
- * use in the sources. V8 finds a private member through its class's scope and a keyed lookup, checks a brand before each
- * call, and in Node.js 20 calls its runtime for each accessor. Positions stay the same, so source maps remain valid.
+ * use in the sources. V8 finds a private member through its class's scope and a keyed lookup, and checks a brand before
+ * each call. Positions stay the same, so source maps remain valid.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 /** An esbuild plugin that gives the bundle's imports of Node's timers and clocks those of bundle/own-time.ts. */
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 
 const MODULES = {
   'node:perf_hooks': `export { performance } from './own-time.js';`,
@@ -14,7 +14,7 @@ export const timeModules = {
     );
     build.onLoad({ filter: /.*/, namespace: 'time' }, ({ path }) => ({
       contents: MODULES[path],
-      resolveDir: fileURLToPath(new URL('../../dist/library/bundle', import.meta.url)),
+      resolveDir: join(import.meta.dirname, '../../dist/library/bundle'),
     }));
   },
 };

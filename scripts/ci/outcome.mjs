@@ -37,7 +37,7 @@ function otherFailures({ results, expected, errors, isWhole, succeeded }) {
  * among them, because that is how a lost write looks on a follower.
  */
 const MACHINE_ERRORS = [
-  /^Error: (Test|Hook) timed out in \d+ms/,
+  /^(Test|Hook)TimeoutError: /,
   /^Error: waited in vain( \(.*\))?$/,
   /^Error: (listen|bind) EADDRINUSE/,
   /^Error: (the server did not start:|bench:\S+ has ended) [\s\S]*(Address already in use|EADDRINUSE)/,

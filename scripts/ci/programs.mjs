@@ -2,16 +2,15 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 /** Where `npm run peers` links its programs: outside of `node_modules`, which a clean installation removes. */
-export const PEERS_BIN = fileURLToPath(new URL('../../.cache/peers/bin', import.meta.url));
+export const PEERS_BIN = join(import.meta.dirname, '../../.cache/peers/bin');
 
 /** Where `npm run test:wine` installs Node.js for Windows. */
-export const WINDOWS_NODE = fileURLToPath(new URL('../../.cache/wine/node/node.exe', import.meta.url));
+export const WINDOWS_NODE = join(import.meta.dirname, '../../.cache/wine/node/node.exe');
 
 /** Where `npm run sites` unpacks MediaWiki. */
-export const MEDIAWIKI = fileURLToPath(new URL('../../.cache/mediawiki', import.meta.url));
+export const MEDIAWIKI = join(import.meta.dirname, '../../.cache/mediawiki');
 
 /** By program. */
 const DEBIAN_PACKAGES = {

@@ -1,9 +1,10 @@
 /** Runs commands so that none of their processes outlives them, or this one. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 
-export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+export const ROOT = join(import.meta.dirname, '../../');
 /** Time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000;
 const HAS_GROUPS = process.platform !== 'win32';

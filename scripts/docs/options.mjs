@@ -20,15 +20,14 @@ Every option can be set in three ways, listed from highest to lowest precedence:
 - The column "value" gives the unit of a number. A \`<size>\` is in bytes, or has a suffix: \`1k\` is 1000 bytes and
   \`1kb\` is 1024, and likewise for m and g.
 - CONFIG SET can change the options marked "live" while the server runs.
-- Relative paths, including those of password files, resolve against \`dir\`, as in Redis. A file that exists only in the
-  working directory is used from there. \`pidfile\` is written in both places. An existing one is replaced
+- Relative paths, including those of password files, resolve against \`dir\`, as in Redis. An existing \`pidfile\` is replaced
   only once the server has started, and a server removes only its own.
 
 ## Files of Redis and Valkey
 
 \`ringshard /etc/redis/redis.conf\` accepts the configuration files of Redis 6 to 8 and Valkey, including those from
 packages and container images. The server log lists every option that [has no effect](#accepted-without-effect).
-Access restrictions are never ignored: the server either enforces them or refuses to start. Files may be UTF-8 or
+A setting that could matter is never ignored: the server either honours it or refuses to start. Files may be UTF-8 or
 UTF-16, with or without a byte-order mark.
 
 redis-server command lines work too, so a container needs only a new image:
@@ -37,13 +36,13 @@ redis-server command lines work too, so a container needs only a new image:
 | line | effect |
 | --- | --- |
 | \`include conf.d/*.conf\` | reads the matching files, if any, in name order. Relative paths resolve against the working directory, or against \`dir\` once a line has set it |
-| \`daemonize yes\` | the server stays in the foreground and logs a warning |
+| \`daemonize yes\` | the server stays in the foreground and logs a warning. As a flag it is refused |
 | \`rename-command FLUSHALL ""\` | disables the command for all clients, including memcached and HTTP clients |
 | \`rename-command CONFIG secret-name\` | also disables the command; renaming is not supported |
 | \`user alice on >pw ~* +@all -hget\`, \`aclfile\` | loads users saved by Redis; rules for commands that ringshard lacks have no effect |
-| \`loadmodule redisearch.so\` | none for the JSON, search, time series and Bloom filter modules of Redis and Valkey, or for their settings: JSON, search and Bloom filters are built in; other modules are refused |
+| \`loadmodule redisearch.so\` | none for the JSON, search, time series and Bloom filter modules of Redis and Valkey, or for their tuning: JSON, search and Bloom filters are built in; other modules are refused, and so are settings that would change a result, such as \`bf-error-rate 0.001\` |
 | \`replicaof host port\`, \`sentinel ...\`, \`tls-auth-clients-user CN\` | refused |
-| \`unixsocket path\` | listens there too. If that fails, a server with a port logs a warning and goes on. A socket that a killed server has left is replaced |
+| \`unixsocket path\` | listens there too. A socket that a killed server has left is replaced |
 | \`port 0\` | a free port, or no plaintext port if \`tls-port\` or \`unixsocket\` is set (\`port any\` always picks a free one) |
 `;
 
@@ -65,11 +64,12 @@ function acceptedSection() {
     '## Accepted, without effect',
     '',
     'These Redis options are validated, stored and shown by CONFIG GET, but change nothing. Their feature does not exist',
-    'here or needs no tuning. A value that asks for such a feature, like `replicaof host port`, may be refused.',
+    'here or needs no tuning. A value whose effect could be missed is refused with a reason, like `replicaof host port`,',
+    '`syslog-enabled yes` or `maxmemory-clients 1gb`.',
     '',
     `${names(({ hidden }) => !hidden).join(', ')}.`,
     '',
-    'These options of Redis 8, Valkey and old Redis versions accept any value and are unknown to CONFIG:',
+    'These options of Redis 8, Valkey and old Redis versions are treated alike, but are unknown to CONFIG:',
     '',
     `${names(({ type }) => type.kind === 'any').join(', ')}.`,
     '',

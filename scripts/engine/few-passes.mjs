@@ -1,6 +1,6 @@
 /**
  * A transform for the AssemblyScript compiler, which replaces its optimizer's hundred passes by ten. They fold the
- * layout's constants and inline small functions, which V8 does not do for WebAssembly in Node.js 20.
+ * layout's constants and inline small functions. Without them, a build would run far slower.
  */
 const PASSES = [
   'remove-unused-module-elements',

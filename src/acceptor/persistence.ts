@@ -25,8 +25,10 @@ export interface Cut {
 export interface Saving {
   /** No other save may be running. Rejects with the reason for a failure. */
   save(): Promise<unknown>;
-  /** Called after FLUSHALL, so that a restart does not bring the keys back. */
-  emptied(): Promise<void>;
+  /** Called after FLUSHALL, so that a restart does not bring the data back. */
+  afterFlush(): Promise<void>;
+  /** Puts off the saves that no command asks for until `replace` has replaced all data. */
+  replacing(replace: () => Promise<void>): Promise<void>;
   readonly isSaving: boolean;
   readonly progress: SaveProgress;
   /** Changes since the last successful save. */

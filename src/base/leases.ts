@@ -94,6 +94,3 @@ export class LoadWaiter {
     this.#watches.delete(request.id);
   }
 }
-
-/** Begins the script with which the cache library stores a value. A test's fault for CACHE.SET also refuses that script. */
-export const STORING_SCRIPT = '-- CACHE.SET';

@@ -8,10 +8,10 @@ import {
   ConfigError,
   exactEnvironment,
   findOption,
-  hasLog,
   lastOf,
   type Machine,
   type ReadFile,
+  type Resolved,
   readConf,
   readEnvironment,
   readIncluded,
@@ -28,7 +28,7 @@ import { suggestCommand, suggestFlag } from './suggestions.js';
 const SERVE: readonly unknown[] = ['serve', 'cache', 'redis-server', 'valkey-server'];
 
 /** The defaults of `ringshard cache`, and those that it adds with `join`. */
-const CACHE: Partial<Config> = { maxmemoryPolicy: 'allkeys-lru' };
+const CACHE: Partial<Config> = { maxmemoryPolicy: 'allkeys-lru', save: [] };
 const CACHE_CLUSTER: Partial<Config> = {
   ...CACHE,
   clusterStorage: 'memory',
@@ -36,22 +36,14 @@ const CACHE_CLUSTER: Partial<Config> = {
   clusterCrossSlot: 'split',
   clusterMissWhenDown: true,
 };
-const FILE_NAMED_CACHE = "'cache' is taken as the config file of that name. For the command, rename the file";
-const SAVING_CACHE =
-  'The configuration file turns on save points, so after a crash this cache serves keys that were deleted or changed ' +
-  'since its last save. Set save "" in the file, or give --save on the command line if that is intended';
-
-export interface ServeLine {
+export interface ServeLine extends Resolved {
   readonly kind: 'serve';
-  readonly config: Config;
   /** The config file's absolute path, if there is a file. */
   readonly file?: string;
   /** The command's own defaults, if it has any. */
   readonly defaults?: Partial<Config>;
-  /** Whether `save` is set explicitly, on a server that is not a cache. */
-  readonly hasChosenSaving: boolean;
-  /** For the server log. */
-  readonly warnings: readonly string[];
+  /** Whether the command is `ringshard cache`. */
+  readonly isCache: boolean;
 }
 
 export type CommandLine =
@@ -67,11 +59,6 @@ export function parseCommandLine(
   readFile: ReadFile = readTextFile,
   machine: Machine = thisMachine(),
 ): CommandLine {
-  // Earlier releases had no such command, and their command lines keep their meaning.
-  if (args[0] === 'cache' && isConfigFile('cache', readFile)) {
-    const line = parseCommandLine(['serve', ...args], environment, readFile, machine);
-    return line.kind === 'serve' ? { ...line, warnings: [FILE_NAMED_CACHE, ...line.warnings] } : line;
-  }
   try {
     const request = requestOf(args);
     if ('args' in request) return { kind: 'explain', args: request.args };
@@ -89,31 +76,9 @@ export function parseCommandLine(
     const own = isCache ? { defaults: lastWordOf('join', assignments) ? CACHE_CLUSTER : CACHE } : {};
     const resolved = resolveConfig(assignments, machine, own.defaults, hasFile);
     const path = file === undefined || file === '-' ? {} : { file: resolve(machine.directory, file) };
-    return { kind: 'serve', ...resolved, ...savingOf(resolved, assignments, isCache), ...path, ...own };
+    return { kind: 'serve', ...resolved, isCache, ...path, ...own };
   } catch (error) {
     if (error instanceof ConfigError) return { kind: 'error', message: `ringshard: ${error.message}` };
-    throw error;
-  }
-}
-
-/** A cache warns of a file's save points: the default ones, and those that a file from Redis often spells out. */
-function savingOf(
-  { config, warnings }: Pick<ServeLine, 'config' | 'warnings'>,
-  assignments: readonly Assignment[],
-  isCache: boolean,
-): Pick<ServeLine, 'warnings' | 'hasChosenSaving'> {
-  const given = lastOf('save', assignments);
-  if (!isCache) return { warnings, hasChosenSaving: given !== undefined };
-  // With a log, a start does not go back to the saved file.
-  const savesByFile = config.save.length !== 0 && !hasLog(config) && (given?.origin.kind ?? 'file') === 'file';
-  return { warnings: savesByFile ? [...warnings, SAVING_CACHE] : warnings, hasChosenSaving: false };
-}
-
-function isConfigFile(path: string, readFile: ReadFile): boolean {
-  try {
-    return assignmentsOf(readConf(path, readFile)).length !== 0;
-  } catch (error) {
-    if (error instanceof ConfigError) return false;
     throw error;
   }
 }

@@ -2,12 +2,13 @@
  * Dispatches the command line to the server (serve.ts) or a tool, loading only the code that is needed. Exit codes: 0
  * success, 1 runtime error, 2 usage error; `run`, `load`, `cluster` and `script` have more.
  */
-import nodeModule from 'node:module';
+import { enableCompileCache } from 'node:module';
 import { exactArguments } from '../config/text/exact-words.js';
 import { BUILD } from '../version.js';
 import { argumentsOf } from './command-arguments.js';
 import { EXIT_USAGE, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
+import { ignoreStraySignals } from './shared/signals.js';
 
 /** The subcommands other than `serve` and `cache`. */
 const TOOLS: Readonly<Record<string, (args: readonly string[]) => Promise<number>>> = {
@@ -22,15 +23,15 @@ const TOOLS: Readonly<Record<string, (args: readonly string[]) => Promise<number
   log: async (args) => (await import('./log/main.js')).runLog(args),
 };
 
-/** Node.js 22+ can cache compiled code in the temporary directory (or NODE_COMPILE_CACHE) for a faster next start. */
-const { enableCompileCache } = nodeModule as { readonly enableCompileCache?: () => unknown };
-
 export async function run(given: readonly string[]): Promise<void> {
-  enableCompileCache?.();
+  ignoreStraySignals();
+  enableCompileCache();
   const args = exactArguments(given);
   for (const [name, runTool] of Object.entries(TOOLS)) {
     const rest = argumentsOf(name, args);
     if (rest === undefined) continue;
+    // The title replaces the arguments in the process list, where every user could read a password.
+    process.title = `ringshard ${name}`;
     onNpmGone(() => process.kill(process.pid, 'SIGTERM'));
     process.exitCode = await runTool(rest);
     return;

@@ -7,7 +7,7 @@ import { Logger } from '../base/logger/index.js';
 import { testSharedReads } from '../base/socket/shared-reads.js';
 import { RUNTIME } from '../base/system/runtime.js';
 import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
-import { describePersistence, warningsOnFiles } from '../lifecycle/durability/stored-data.js';
+import { describePersistence, startsEmpty } from '../lifecycle/durability/stored-data.js';
 import { Node } from '../lifecycle/node.js';
 import type { Address, Server } from '../lifecycle/server.js';
 import { formatAddress } from '../rings/messages/peer-address.js';
@@ -17,6 +17,7 @@ import { EXIT_RUNTIME, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
 import type { ServeLine } from './parse-command-line.js';
 import { PidFile } from './pid-file.js';
+import { followTitle } from './process-title.js';
 import { raise } from './shared/signals.js';
 import { shrinkHeapWhenIdle } from './shrink-heap.js';
 import { StopSignals } from './stop-signals.js';
@@ -24,7 +25,11 @@ import { StopSignals } from './stop-signals.js';
 /** A thread takes 10 MiB for each shard, which is not worth it while the main thread has time to spare. */
 const DEFERRAL = { busyMs: 200, withLog: true };
 
-export async function serve({ config, file, warnings, defaults, hasChosenSaving }: ServeLine): Promise<void> {
+export async function serve({ config, file, warnings, defaults, chosen, isCache }: ServeLine): Promise<void> {
+  const live = new LiveConfig(config, { file, defaults, chosen });
+  followTitle(live);
+  // A reload must not end a server that is still starting.
+  process.on('SIGHUP', () => {});
   // There is no host program, so the threads run the process's preloads too (bundle/start-thread.ts).
   setEnvironmentData('ringshard:standalone', true);
   const limitYoung = prepareYoungLimit();
@@ -43,7 +48,6 @@ export async function serve({ config, file, warnings, defaults, hasChosenSaving 
   process.on('uncaughtExceptionMonitor', (error) => log.bug('The server ends: the main thread has failed', error));
   for (const warning of warnings) log.warning(warning);
   const pidFile = new PidFile(config);
-  const live = new LiveConfig(config, { file, defaults });
   const signals = new StopSignals({
     config: () => live.current,
     log,
@@ -52,10 +56,10 @@ export async function serve({ config, file, warnings, defaults, hasChosenSaving 
   onNpmGone(() => signals.abandoned(), true);
   try {
     pidFile.create();
-    for (const warning of warningsOnFiles(config, hasChosenSaving)) log.warning(warning);
     const { server } = await Node.start({
       config: live,
       log,
+      isFresh: isCache && startsEmpty(config, live.isChosen('appendonly'), log),
       preloadsLua: true,
       deferral: DEFERRAL,
       onEnd: (exitCode, reason) => {
@@ -65,7 +69,7 @@ export async function serve({ config, file, warnings, defaults, hasChosenSaving 
     });
     signals.started(server);
     pidFile.write(log);
-    reloadOnSignal(server, log);
+    process.on('SIGHUP', () => reloadCertificates(server, log));
     // Log readiness last: a supervisor waiting for that line may send a signal at once.
     logReady(server, log);
     limitYoung();
@@ -134,27 +138,18 @@ function startFailure(error: unknown, config: Config): string {
   return `Could not start: ${message}`;
 }
 
-/** On SIGHUP, reopens the log file and reloads the certificates. On failure the old ones stay in use. */
-function reloadOnSignal(server: Server, log: Logger): void {
-  process.on('SIGHUP', () => {
-    try {
-      log.reopen();
-    } catch (error) {
-      log.warning(`can't open the log file again: ${(error as Error).message}`, {
-        action: "mend the path or permissions of 'logfile', then send SIGHUP",
-      });
-    }
-    const { tls, config } = server.parts;
-    if (!tls.isOn && !config.current.tlsCluster) return;
-    try {
-      server.reloadTls();
-      log.notice('Certificates and keys were read again');
-    } catch (error) {
-      log.warning(`The old certificates stay in use: ${(error as Error).message}`, {
-        action: 'mend the files, then send SIGHUP',
-      });
-    }
-  });
+/** If the files are unusable, the old certificates stay in use. */
+function reloadCertificates(server: Server, log: Logger): void {
+  const { tls, config } = server.parts;
+  if (!tls.isOn && !config.current.tlsCluster) return;
+  try {
+    server.reloadTls();
+    log.notice('Certificates and keys were read again');
+  } catch (error) {
+    log.warning(`The old certificates stay in use: ${(error as Error).message}`, {
+      action: 'mend the files, then send SIGHUP',
+    });
+  }
 }
 
 function exit(pidFile: PidFile, log: Logger, exitCode: number, signal?: NodeJS.Signals): never {

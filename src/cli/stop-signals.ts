@@ -8,7 +8,7 @@ import type { Config } from '../config/index.js';
 import { isDiskless } from '../config/machine/shard-memory.js';
 import type { Server } from '../lifecycle/server.js';
 import { EXIT_RUNTIME } from './fail.js';
-import { onStopSignal } from './shared/signals.js';
+import { onStopSignal, STOP_SIGNALS } from './shared/signals.js';
 
 export interface StopSignalsOptions {
   readonly config: () => Config;
@@ -19,6 +19,8 @@ export interface StopSignalsOptions {
 
 /** The number of SIGINTs during a save that abort it. */
 const SIGINTS_TO_ABORT = 2;
+/** The others would end a server without its save: Ctrl-\, a container's power failure, and a limit on CPU time. */
+const SIGNALS: readonly NodeJS.Signals[] = [...STOP_SIGNALS, 'SIGQUIT', 'SIGPWR', 'SIGXCPU'];
 
 export class StopSignals {
   readonly #options: StopSignalsOptions;
@@ -27,7 +29,7 @@ export class StopSignals {
 
   constructor(options: StopSignalsOptions) {
     this.#options = options;
-    onStopSignal((signal) => this.#onSignal(signal));
+    onStopSignal((signal) => this.#onSignal(signal), SIGNALS);
   }
 
   /** Enables graceful shutdown. Without a server, a signal exits at once. */

@@ -3,7 +3,7 @@
 import { humanBytes } from '../base/human-bytes.js';
 import { majorityOf } from '../base/majority.js';
 import { RUNTIME } from '../base/system/runtime.js';
-import { parseAddress } from '../rings/messages/peer-address.js';
+import { ALL_REPLICAS, parseAddress } from '../rings/messages/peer-address.js';
 import { ConfigError } from './error.js';
 import type { Machine } from './machine/machine.js';
 import { hasLog, isDiskless, memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './machine/shard-memory.js';
@@ -12,6 +12,7 @@ import { type Config, type OptionName, propertyOf } from './options/table.js';
 import { parsePeers, problemWithPeers } from './peers.js';
 import { type Assignment, labelOf, lastOf, locationPrefix, readAssignment } from './sources/assignment.js';
 import { formatMemory } from './text/memory-text.js';
+import { UNMET_OPTIONS } from './unmet-options.js';
 
 const DISK_CACHE_MIN_BYTES = 16 * 1024 ** 2;
 
@@ -29,6 +30,7 @@ export function checkConstraints(
   checkSockets(config, assignments);
   checkLeaderless(config, assignments);
   checkUpstash(config, assignments);
+  checkUnmetOptions(config, assignments);
   const { maxmemory, shards } = config;
   const [least, most] = [shards * SHARD_MIN_BYTES, shards * SHARD_MAX_BYTES];
   const given = `${sourceLabel('maxmemory', assignments)} ${formatMemory(maxmemory)}`;
@@ -208,8 +210,8 @@ function checkLeaderless(config: Config, assignments: readonly Assignment[]): vo
   };
   if (database === 0) refuse('every connection begins in database 0, so choose another');
   if (database >= databases) refuse(`the last database is ${databases - 1}`);
-  if (config.replicas !== 0 || config.join !== '')
-    refuse('a partitioned cluster (replicas, join) has no leaderless database; list the nodes in peers instead');
+  if ((config.replicas !== 0 || config.join !== '') && config.replicas !== ALL_REPLICAS)
+    refuse('every node must have all its keys, so the cluster needs replicas all');
   if (leaderlessDirname === config.appenddirname || leaderlessDirname === config.snapshotDirname)
     refuse('leaderless-dirname must differ from appenddirname and snapshot-dirname');
 }
@@ -223,6 +225,20 @@ function checkUpstash(config: Config, assignments: readonly Assignment[]): void 
       ? `${sourceLabel('upstash-port', assignments)} ${upstashPort}: needs an upstash-token`
       : `${sourceLabel('upstash-readonly-token', assignments)} must differ from upstash-token`,
   );
+}
+
+function checkUnmetOptions(config: Config, assignments: readonly Assignment[]): void {
+  const refuse = (name: OptionName, reason: string): never => {
+    const words = lastOf(name, assignments)?.words.join(' ');
+    throw new ConfigError('NOT_SUPPORTED', `${sourceLabel(name, assignments)} ${words}: ${reason}`);
+  };
+  for (const { name, unmet } of UNMET_OPTIONS) {
+    const reason = unmet(config);
+    if (reason !== false) refuse(name, reason);
+  }
+  // A script with this flag would wait for ever. The files of packages have the line too, for a supervisor to override.
+  if (config.daemonize && lastOf('daemonize', assignments)?.origin.kind === 'flag')
+    refuse('daemonize', "the server stays in the foreground: start it with &, and then run 'ringshard cluster wait'");
 }
 
 /** Names an option in a message the way it was last set: as a flag, a variable or a line of a file. */

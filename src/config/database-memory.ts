@@ -25,3 +25,9 @@ export function evictsAnywhere(config: Config): boolean {
   }
   return false;
 }
+
+/** Whether any key of any database may be evicted. */
+export function evictsAllKeys(config: Config): boolean {
+  const policies = Array.from({ length: config.databases }, (_, database) => policyOf(config, database));
+  return policies.every((policy) => policy.startsWith('allkeys'));
+}

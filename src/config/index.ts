@@ -7,7 +7,14 @@
  */
 
 export { problemWithDiskCache } from './check.js';
-export { databasesWithRules, type EvictionPolicy, evictsAnywhere, limitOf, policyOf } from './database-memory.js';
+export {
+  databasesWithRules,
+  type EvictionPolicy,
+  evictsAllKeys,
+  evictsAnywhere,
+  limitOf,
+  policyOf,
+} from './database-memory.js';
 export { ConfigError, systemErrorText } from './error.js';
 export { LiveConfig, refusal } from './live.js';
 export { logBufferBytes } from './machine/buffers.js';
@@ -35,7 +42,7 @@ export {
   type OptionName,
 } from './options/table.js';
 export { resolveOptionPath, resolveOutputPath } from './paths.js';
-export { type ConfigOptions, configOf, resolveConfig } from './resolve.js';
+export { type ConfigOptions, configOf, type Resolved, resolveConfig } from './resolve.js';
 export { type Assignment, lastOf, type Origin, suggestion } from './sources/assignment.js';
 export { readEnvironment, variableOf } from './sources/environment.js';
 export { assignmentsOf, parseConf, type ReadFile, readConf, readIncluded } from './sources/redis-conf.js';

@@ -21,6 +21,7 @@ import {
 } from './options/table.js';
 import { type Entry, readOldFile, rewriteText } from './rewrite.js';
 import { bytesOfText } from './text/byte-text.js';
+import { UNMET_OPTIONS } from './unmet-options.js';
 
 /**
  * Called with a new value before CONFIG SET replies. To reject the value, throw without changing anything. If a later
@@ -49,6 +50,8 @@ export interface LiveConfigOptions {
   readonly machine?: Machine;
   /** Defaults that the server was started with in place of the table's. CONFIG REWRITE always writes those options. */
   readonly defaults?: Partial<Config> | undefined;
+  /** The options that were set for the start (resolve.ts). */
+  readonly chosen?: Iterable<OptionName>;
 }
 
 export class LiveConfig {
@@ -58,6 +61,7 @@ export class LiveConfig {
   readonly #file: string | undefined;
   readonly #machine: Machine;
   readonly #defaults: Partial<Config>;
+  readonly #chosen: Set<OptionName>;
   readonly #listeners = new Map<OptionName, Set<ConfigListener<OptionName>>>();
 
   readonly #described = new Map<OptionName, () => Iterable<string>>();
@@ -73,7 +77,8 @@ export class LiveConfig {
   /** Rises whenever CONFIG SET has run. */
   version = 0;
 
-  constructor(config: Config, { file, machine = thisMachine(), defaults = {} }: LiveConfigOptions = {}) {
+  constructor(config: Config, { file, machine = thisMachine(), defaults = {}, chosen }: LiveConfigOptions = {}) {
+    this.#chosen = new Set(chosen);
     this.#defaults = defaults;
     this.#values = { ...config };
     this.current = this.#values as Config;
@@ -85,6 +90,11 @@ export class LiveConfig {
   /** The config file that was read, and that CONFIG REWRITE writes. */
   get file(): string | undefined {
     return this.#file;
+  }
+
+  /** Whether the option has been set, for the start or since, even to its default. */
+  isChosen(name: OptionName): boolean {
+    return this.#chosen.has(name);
   }
 
   /** The bytes that this server's data may take. */
@@ -154,8 +164,7 @@ export class LiveConfig {
 
   /** Calls `listener` when CONFIG SET changes the option. Returns a function that unsubscribes. */
   on<N extends OptionName>(name: N, listener: ConfigListener<N>): () => void {
-    const listeners = this.#listeners.get(name) ?? new Set();
-    this.#listeners.set(name, listeners);
+    const listeners = this.#listeners.getOrInsertComputed(name, () => new Set());
     listeners.add(listener as ConfigListener<OptionName>);
     return () => listeners.delete(listener as ConfigListener<OptionName>);
   }
@@ -188,7 +197,9 @@ export class LiveConfig {
       return { option, name, previous, value: this.#read(option, name, text, previous) };
     });
     const made = changes.filter(({ option, value, previous }) => option.readsFile || !same(option, value, previous));
+    this.#refuseUnmet(made);
     this.#apply(made);
+    for (const { option } of changes) this.#chosen.add(option.name);
     return () => this.#apply(made.map((change) => ({ ...change, value: change.previous, previous: change.value })));
   }
 
@@ -243,6 +254,16 @@ export class LiveConfig {
     const reason = same(option, value, previous) ? undefined : option.refuse?.(value, 'live');
     if (reason !== undefined) throw refusal(name.toLowerCase(), reason);
     return value === option.auto ? this.#defaultOf(option) : value;
+  }
+
+  /** Throws if the changes would make a configuration with which the server could not start again. */
+  #refuseUnmet(changes: readonly Change[]): void {
+    const values = Object.fromEntries(changes.map(({ option, value }) => [propertyOf(option.name), value]));
+    const next = { ...this.current, ...values };
+    for (const { name, unmet } of UNMET_OPTIONS) {
+      const reason = unmet(next);
+      if (reason !== false && unmet(this.current) === false) throw refusal(name, reason);
+    }
   }
 
   /** Stores all values before calling any listener, so that each listener sees the complete new configuration. */

@@ -20,6 +20,8 @@ import { type Assignment, labelOf, locationPrefix, readAssignment } from './sour
 
 export interface Resolved {
   readonly config: Config;
+  /** The options that a source has set, or the command's own defaults. */
+  readonly chosen: ReadonlySet<OptionName>;
   /** One line each, for the server log. */
   readonly warnings: readonly string[];
 }
@@ -37,7 +39,8 @@ export function resolveConfig(
   defaults: Partial<Config> = {},
   hasFile = assignments.some(({ origin }) => origin.kind === 'file'),
 ): Resolved {
-  const isGiven = (name: OptionName) => assignments.some(({ option }) => option.name === name);
+  const chosen = new Set(assignments.map(({ option }) => option.name));
+  for (const { name } of OPTION_LIST) if (propertyOf(name) in defaults) chosen.add(name);
   const settle = (name: OptionName, sizes: Sizes) => {
     const option = findOption(name) as NamedOption;
     const initial = defaultOf(option, machine, sizes);
@@ -53,10 +56,13 @@ export function resolveConfig(
   const shards = settle('shards', { ...modes, maxmemory: settle('maxmemory', modes) as number }) as number;
   const sizes = { ...modes, shards, maxmemory: settle('maxmemory', { ...modes, shards }) as number };
   const settled = Object.fromEntries(OPTION_LIST.map(({ name }) => [propertyOf(name), settle(name, sizes)])) as Config;
+  // The settings of modules are not in the table, and are read only to refuse some values.
+  for (const { option } of assignments) if (!OPTION_LIST.includes(option)) valueGiven(option, assignments, '');
   const values = { ...settled, clusterEnabled };
-  const config = hasFile && !isGiven('save') ? { ...values, save: savePointsWithFile(values.clusterEnabled) } : values;
+  const config =
+    hasFile && !chosen.has('save') ? { ...values, save: savePointsWithFile(values.clusterEnabled) } : values;
   const warnings = checkConstraints(config, assignments, machine);
-  return { config, warnings: [...warnings, ...notesOn(config, assignments), ...warningsFor(assignments)] };
+  return { config, chosen, warnings: [...warnings, ...notesOn(config, assignments), ...warningsFor(assignments)] };
 }
 
 /**
@@ -110,7 +116,7 @@ function refuse({ option, name, origin }: Assignment, value: unknown): void {
   throw new ConfigError('NOT_SUPPORTED', locationPrefix(origin) + text);
 }
 
-/** Warnings about individual values: the options' own notes, and numbers that were clamped. */
+/** Warnings about individual values: the options' own notes, and padded secrets. */
 function notesOn(config: Config, assignments: readonly Assignment[]): readonly string[] {
   const last = new Map(assignments.map((assignment) => [assignment.option.name, assignment]));
   return [...last.values()].flatMap((assignment) => {
@@ -120,7 +126,6 @@ function notesOn(config: Config, assignments: readonly Assignment[]): readonly s
     const shown = option.secret ? '...' : option.type.format(value);
     const note = option.note?.(value);
     const lines = note === undefined ? [] : [`${option.name} ${shown}: ${note}`];
-    if (wasClamped(assignment, value)) lines.push(`${option.name} ${assignment.words[0]} is taken as ${shown}`);
     return [...lines, ...notesOnPadding(assignment)];
   });
 }
@@ -136,14 +141,6 @@ function notesOnPadding({ option, words: [word = ''], origin }: Assignment): str
     `${origin.variable} gives a value that begins or ends with white space, which counts as a part of ${option.name}: ` +
       'remove it, unless all who use this secret have it too',
   ];
-}
-
-/** Whether the given number was clamped to the supported range. */
-function wasClamped(assignment: Assignment, value: unknown): boolean {
-  const { status, type, auto } = assignment.option;
-  if (status !== 'effective' || type.range === undefined) return false;
-  const chosen = readAssignment(assignment);
-  return chosen !== value && chosen !== auto;
 }
 
 /** Lists all options without effect on one line, so that they do not drown out other warnings. */

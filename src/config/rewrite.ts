@@ -66,9 +66,7 @@ function* placesOf(lines: string[]): Generator<void, Map<string, number[]>, void
     const name = splitWords(line)?.[0]?.toLowerCase() ?? '';
     const option = findOption(name);
     if (option !== undefined) {
-      const indexes = places.get(option.name) ?? [];
-      indexes.push(i);
-      places.set(option.name, indexes);
+      places.getOrInsert(option.name, []).push(i);
     } else if (!KEPT.has(name)) lines[i] = `# ??? ${line}`;
   }
   return places;

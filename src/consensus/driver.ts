@@ -7,7 +7,6 @@
  * (peers/peers.ts), and again, once committed, for apply/applier.ts.
  */
 
-import { WRITES_LEVEL } from '../config/commands/levels.js';
 import type { DriverParts, DriverSettings } from './driver-parts.js';
 import { handOver } from './hand-over.js';
 import { LargeEntryGrace } from './large-entry.js';
@@ -239,8 +238,8 @@ export class Driver {
 
   /** Lends the end of the log to the acceptor (tail.ts). Call after a round, if the proposal ring is empty. */
   lendTail(): void {
-    const { raft, router, recovery, outage, applier, lender } = this.parts;
-    const isReady = recovery.isComplete && !outage.isOn && applier.level >= WRITES_LEVEL;
+    const { raft, router, recovery, outage, lender } = this.parts;
+    const isReady = recovery.isComplete && !outage.isOn;
     if (router.isQuiet && isReady && raft.role === 'leader') lender?.lend();
   }
 

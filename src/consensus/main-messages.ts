@@ -20,6 +20,9 @@ export interface ThreadControl {
   drainProposals(): void;
   reportStatus(): void;
   shardMoved(shard: number, memory: WebAssembly.Memory): void;
+  acceptorMoved(memory: WebAssembly.Memory): void;
+  /** Returns an error message if this thread stays in its old memory. */
+  moveTo(memory: WebAssembly.Memory): string | undefined;
   stop(goesOn: boolean): void;
 }
 
@@ -70,7 +73,7 @@ export class MainMessages {
         for (const request of message.requests) paxos?.request(request);
         break;
       case 'registers-allowed':
-        paxos?.allow();
+        paxos?.allow(message.isAllowed);
         break;
       case 'wait':
         // The writes that WAIT refers to may still be in the ring.
@@ -113,6 +116,16 @@ export class MainMessages {
       case 'shard-moved':
         thread.shardMoved(message.shard, message.memory as WebAssembly.Memory);
         break;
+      case 'acceptor-moved':
+        thread.acceptorMoved(message.memory as WebAssembly.Memory);
+        break;
+      case 'move':
+        post({
+          type: 'admin-result',
+          number: message.number,
+          error: thread.moveTo(message.memory as WebAssembly.Memory),
+        });
+        break;
       case 'snapshot-limits':
         compaction?.limit(message);
         return;
@@ -130,7 +143,7 @@ export class MainMessages {
         return;
       case 'ask-peers': {
         const { number, topic, bytes } = message;
-        const count = transport instanceof Peers ? transport.askAll({ kind: QUESTION, number, topic }, bytes) : 0;
+        const count = transport.broadcast({ kind: QUESTION, number, topic }, bytes);
         post({ type: 'peers-asked', number, count });
         return;
       }

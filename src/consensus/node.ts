@@ -15,6 +15,8 @@ import type { ConsensusStatus, ToConsensus } from '../rings/messages/consensus.j
 import { DOORBELL } from '../rings/shard-rings.js';
 import { collectGarbage } from '../shards/wasm/collect-garbage.js';
 import { Engine } from '../shards/wasm/engine.js';
+import { fixedWords } from '../shards/wasm/memory.js';
+import { moveEngine } from '../shards/wasm/move.js';
 import { writeTables } from '../shards/wasm/tables.js';
 import { Rerouter } from './apply/rerouter.js';
 import { ShardCommits } from './apply/shard-commits.js';
@@ -69,6 +71,8 @@ export class ConsensusNode implements ThreadControl {
     monotonic: monotonicMs,
   });
   readonly #shards: readonly ShardCommits[];
+  readonly #allocator: Engine;
+  readonly #acceptorBell: Doorbell;
   readonly #log: Log;
   readonly #snapshotDisk: Disk | undefined;
   readonly #raft: RaftNode;
@@ -107,7 +111,9 @@ export class ConsensusNode implements ThreadControl {
     const allocator = new Engine(module, memories[own] as WebAssembly.Memory);
     allocator.exports.initRooms(LARGE_BATCH_BYTES / PAGE);
     writeTables(allocator);
-    const acceptorBell = new Doorbell(new Int32Array((memories[0] as WebAssembly.Memory).buffer), DOORBELL);
+    this.#allocator = allocator;
+    const acceptorBell = new Doorbell(fixedWords(memories[0] as WebAssembly.Memory), DOORBELL);
+    this.#acceptorBell = acceptorBell;
     const runner = settings.acceptorRuns ? acceptorBell : undefined;
     this.#shards = memories.slice(1, own).map((memory, i) => new ShardCommits(i, memory, allocator, own, runner));
     this.#raft = new RaftNode({
@@ -233,10 +239,6 @@ export class ConsensusNode implements ThreadControl {
           client,
           level: 1,
           maxLevel,
-          answers: true,
-          streams: true,
-          withdraws: true,
-          compressesLong: true,
           group,
           tickMs,
           ...(settings.isDiskless && { isDiskless: true }),
@@ -280,6 +282,7 @@ export class ConsensusNode implements ThreadControl {
       random: Math.random,
       timeoutMs: settings.writeTimeoutMs,
       isCutOff: () => this.#parts.health.isCutOff,
+      isRemoved: () => this.#duties.isRemoved,
       compareMs: settings.snapshots.compareMs,
       noteMismatch: (text) => this.#parts.snapshots.noteMismatch(text),
     });
@@ -299,6 +302,27 @@ export class ConsensusNode implements ThreadControl {
     sharedClock.replace(shard + 1, memory);
     this.#shards[shard]?.use(memory);
     setImmediate(collectGarbage);
+  }
+
+  acceptorMoved(memory: WebAssembly.Memory): void {
+    memories[0] = memory;
+    sharedClock.replace(0, memory);
+    this.#acceptorBell.moveTo(fixedWords(memory));
+    // The acceptor has not heard the old doorbell since its move.
+    this.#acceptorBell.ring();
+    setImmediate(collectGarbage);
+  }
+
+  moveTo(memory: WebAssembly.Memory): string | undefined {
+    try {
+      moveEngine(this.#allocator, memory);
+    } catch (error) {
+      if (error instanceof RangeError) return error.message;
+      throw error;
+    }
+    memories[memories.length - 1] = memory;
+    setImmediate(collectGarbage);
+    return undefined;
   }
 
   #work(): void {
@@ -364,8 +388,6 @@ export class ConsensusNode implements ThreadControl {
       reported.missing !== this.#missing ||
       reported.outlook !== this.#duties.outlook ||
       reported.level !== applier.level ||
-      reported.memberWithPlainHashes !== this.#transport.memberWithPlainHashes ||
-      reported.memberWithPlainLong !== this.#transport.memberWithPlainLong ||
       reported.snapshots.isDiskFull !== (compaction?.isDiskFull ?? false)
     );
   }

@@ -7,7 +7,6 @@ import { type Driver, HURRY } from './driver.js';
 import type { Duties } from './group/duties.js';
 import { AUDIT, PAXOS, type PaxosService } from './leaderless/service.js';
 import type { ControlValue } from './peers/control.js';
-import { RESERVATION } from './propose/dry-runs.js';
 import { FORWARD_LEASE, FORWARD_OFFER } from './propose/forward-leases.js';
 import { RUN_LASTS } from './propose/long-runs.js';
 import type { RaftNode } from './raft/node.js';
@@ -77,8 +76,7 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: Pe
 /** Passes a control frame to the driver's component for its kind. Returns false if there is none. */
 function takeInDriver({ parts }: Driver, sender: string, value: ControlValue, payload: Uint8Array): boolean {
   const { raft, router, leaderTime, own, snapshots } = parts;
-  if (value.kind === RESERVATION) router.dryRuns.takeControl(sender, value);
-  else if (value.kind === RUN_LASTS) router.longRuns.takeControl(sender, value);
+  if (value.kind === RUN_LASTS) router.longRuns.takeControl(sender, value);
   else if (value.kind === HURRY) raft.hurryCommit(sender);
   else if (value.kind === LEADER_TIME) leaderTime.take(sender, value);
   else if (value.kind === FORWARD_OFFER) own.takeOffer(value);

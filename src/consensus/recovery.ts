@@ -2,6 +2,7 @@
  * Decides when a node may serve, after a start or a snapshot load: once its shards have applied the log up to a new read
  * index (read/freshness.ts). They then have every write that the node has ever acknowledged.
  */
+import { LOWEST_LEVEL } from '../config/commands/levels.js';
 import type { DriverSettings, LogParts } from './driver-parts.js';
 
 /** A node whose applier is never idle counts as caught up when it exceeds the staleness bound by at most this. */
@@ -10,6 +11,7 @@ const LAG_MS = 2000;
 export class Recovery {
   readonly #settings: DriverSettings;
   readonly #parts: LogParts;
+  #hasExplained = false;
   isComplete = false;
 
   constructor(settings: DriverSettings, parts: LogParts) {
@@ -34,9 +36,22 @@ export class Recovery {
     if (!shards.every((shard) => shard.isDone)) return;
     // The feature level rises first, so that an upgraded single node has its new commands from the first request on.
     if (!outage.isOn && proposer.raiseLevel()) return;
+    if (applier.level < LOWEST_LEVEL) {
+      this.#explainWait();
+      return;
+    }
     if (own.boot === 0n) own.boot = origins.nextBoot(this.#settings.id, now());
     this.isComplete = true;
     clock.startPublishing();
     post({ type: 'recovered', index: applier.index });
+  }
+
+  /** A leader of this release raises the level at once, if it can write its log. One of 0.5.0 waits for all members. */
+  #explainWait(): void {
+    if (this.#hasExplained) return;
+    this.#hasExplained = true;
+    const action = 'if that lasts, make this node the leader, or remove the members that are gone';
+    const message = `this node serves once the leader has raised the feature level to ${LOWEST_LEVEL}`;
+    this.#parts.post({ type: 'log', level: 'notice', message, fields: { from: this.#parts.applier.level, action } });
   }
 }

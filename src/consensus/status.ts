@@ -47,8 +47,6 @@ export function statusOf(
     pendingBytes: own.pending.bytes,
     elections: leadership.elections,
     hasReadLease: readLease.isHeld,
-    memberWithPlainHashes: transport.memberWithPlainHashes,
-    memberWithPlainLong: transport.memberWithPlainLong,
     // `learnersNext` has the voters that are being demoted, which are still members.
     peers: [...voters, ...learners, ...learnersNext].map((id) => {
       const peer = raft.peers.find((one) => one.id === id);

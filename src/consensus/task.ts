@@ -10,7 +10,7 @@ const task = workerData as ConsensusData;
 export const settings: ConsensusSettings = task.settings;
 export const module: WebAssembly.Module = task.module;
 export const lane: SharedArrayBuffer = task.lane;
-/** A shard's entry is replaced when it moves to a new memory. */
+/** An entry is replaced when its owner moves to a new memory. */
 export const memories = task.memories as WebAssembly.Memory[];
 export const sharedClock: SharedClock = new SharedClock(memories.slice(0, -1));
 export const port = parentPort as NonNullable<typeof parentPort>;

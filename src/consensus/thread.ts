@@ -1,6 +1,8 @@
 /** The main thread's handle on the consensus thread (worker.ts). */
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import { THREAD_LIMITS } from '../base/system/thread-limits.js';
+import { within } from '../base/system/within.js';
 import type { FromConsensus, ToConsensus } from '../rings/messages/consensus.js';
 import type { LargeProposal } from '../rings/messages/to-consensus.js';
 import type { ConsensusData, ConsensusTask } from './settings.js';
@@ -23,7 +25,11 @@ export class Consensus {
   constructor(task: ConsensusTask, { message, failed }: ConsensusEvents) {
     const workerData: ConsensusData = { ...task, largePort: this.#large.port2 };
     const transferList = [workerData.largePort];
-    this.#worker = new Worker(new URL('./worker.js', import.meta.url), { workerData, transferList });
+    this.#worker = new Worker(new URL('./worker.js', import.meta.url), {
+      workerData,
+      transferList,
+      resourceLimits: THREAD_LIMITS,
+    });
     this.#worker.on('message', message);
     this.#worker.on('error', (error) => failed(error instanceof Error ? error : new Error(String(error))));
     this.#ended = new Promise((resolve) => {
@@ -62,8 +68,7 @@ export class Consensus {
       this.#stopping = true;
       this.post({ type: 'stop', goesOn });
     }
-    const late = new Promise((resolve) => setTimeout(resolve, STOP_MS).unref());
-    await Promise.race([this.#ended, late]);
+    await within(STOP_MS, this.#ended);
     await this.#worker.terminate();
   }
 }

@@ -36,19 +36,11 @@ export interface Transport {
   /** Sets the nodes to stay connected to. */
   setPeers(peers: readonly { readonly id: NodeId; readonly address: string }[]): void;
   isConnected(id: NodeId): boolean;
-  /** Whether a node may be sent snapshot chunks before it has asked for them. */
-  takesChunksAhead(id: NodeId): boolean;
-  /** Whether a node's release has forwarding leases (propose/forward-leases.ts). */
-  hasForwardLeases(id: NodeId): boolean;
   /** Whether a member has a shorter tick. Its promise not to vote would end before a lease that this node times. */
   readonly hasFasterPeer: boolean;
-  /** A member whose release cannot compress hashes, as of its last hello. One that has never been heard does not count. */
-  readonly memberWithPlainHashes?: NodeId | undefined;
-  /** The same for values of over 1 MiB. */
-  readonly memberWithPlainLong?: NodeId | undefined;
   /** The highest feature level that a node supports; undefined unless it is connected. */
   maxLevelOf(id: NodeId): number | undefined;
-  /** Like maxLevelOf, but dials the node if necessary. `done` gets 0 for a release without feature levels. */
+  /** Like maxLevelOf, but dials the node if necessary. `done` gets 0 for a release before 0.5.0. */
   askMaxLevel(id: NodeId, address: string, done: (maxLevel: number | undefined) => void): void;
   /** Sets the cluster's feature level. From now on, nodes that do not support it fail the handshake. */
   requireLevel(level: number): void;
@@ -70,8 +62,6 @@ export const ALONE: Transport = {
   broadcast: () => 0,
   setPeers: () => {},
   isConnected: () => false,
-  takesChunksAhead: () => false,
-  hasForwardLeases: () => false,
   hasFasterPeer: false,
   maxLevelOf: () => undefined,
   askMaxLevel: (_id, _address, done) => done(undefined),

@@ -2,7 +2,7 @@
  * Builds the components that the driver (driver.ts) runs, each after those that it calls. Only three notifications go
  * to a later one: the applier's progress, the start of a snapshot load, and the leader's safe time.
  */
-import { PIPELINE_LEVEL, WRITES_LEVEL } from '../config/commands/levels.js';
+import { WRITES_LEVEL } from '../config/commands/levels.js';
 import { overdueTicks } from '../rings/messages/trouble.js';
 import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
@@ -82,7 +82,7 @@ export function wire(settings: DriverSettings, given: DriverParts): WiredParts {
     applied: (index) => raft.advance({ type: 'applied', index }),
     compare: (data) => snapshots.compare(data),
     local: (next) => {
-      // Entries below this level may contain scripts. A snapshot spares later starts from running them.
+      // Entries below WRITES_LEVEL may contain scripts. A snapshot spares later starts from running them.
       if (next.type === 'level' && next.level >= WRITES_LEVEL) compaction?.snapshotSoon(next.index);
       post(next);
     },
@@ -108,7 +108,6 @@ export function wire(settings: DriverSettings, given: DriverParts): WiredParts {
   const unloading = (): void => {
     recovery.isComplete = false;
     freshness.restart();
-    router.dryRuns.own.skipped();
   };
   const restored = (): void => own.restored(origins.sequenceOf(id, own.boot));
   const parts = { ...base, isRecovered, propose: appendOwn, unloading, restored };
@@ -135,7 +134,7 @@ export function wire(settings: DriverSettings, given: DriverParts): WiredParts {
   });
   const mayHold = (): boolean => {
     const isAllowed = settings.hasReadLeases && !transport.hasFasterPeer;
-    return isAllowed && isRecovered() && applier.level >= PIPELINE_LEVEL && !skipsTicks();
+    return isAllowed && isRecovered() && !skipsTicks();
   };
   const readLease = new LeaseHolder({ ...given, ticks, nextRequest, mayHold });
   const built = { recovery, lender, snapshots, compaction, health, router, leaderTime, reads, readLease };

@@ -13,6 +13,7 @@ import {
   write,
 } from 'node:fs';
 import { dirname } from 'node:path';
+import { assert } from '../base/assert.js';
 import { BLOCK, type DiskMemory, SIZE } from './memory.js';
 
 export type Done = (error: NodeJS.ErrnoException | null) => void;
@@ -80,10 +81,12 @@ export class RealFile implements CacheFile {
   }
 
   read(address: number, bytes: number, position: number, done: Done): void {
+    assertAligned(address, bytes, position);
     this.#transfer(read, address, bytes, position, done);
   }
 
   write(address: number, bytes: number, position: number, done: Done): void {
+    assertAligned(address, bytes, position);
     this.#transfer(write, address, bytes, position, done);
   }
 
@@ -102,6 +105,11 @@ export class RealFile implements CacheFile {
   remove(): void {
     if (statSync(this.#path, { throwIfNoEntry: false })?.ino === fstatSync(this.#fd).ino) rmSync(this.#path);
   }
+}
+
+/** Direct I/O would report this as a fault of the disk, and other I/O not at all. */
+function assertAligned(address: number, bytes: number, position: number): void {
+  assert(address % BLOCK === 0 && bytes % BLOCK === 0 && position % BLOCK === 0, 'the file gets whole blocks');
 }
 
 type Transfer = (

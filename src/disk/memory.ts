@@ -7,6 +7,7 @@
  * The file is a circular log. A record's *position* counts all bytes before it, and its offset is that modulo the size.
  * Shards append to the *front* buffer, while the thread writes the other.
  */
+import { assert } from '../base/assert.js';
 import { READ_SLOTS, RECORD_MAX } from '../engine/layout/disk.js';
 import { KIB, MIB } from '../engine/layout/memory.js';
 import { Doorbell } from '../rings/doorbell.js';
@@ -77,7 +78,14 @@ export const LATENCIES = 32;
 export const LATENCY_BUCKETS = 112;
 export const BUCKETS_PER_DOUBLING = 4;
 
-// A shard's words, from `wordsOf`. The first five have a bit for each slot.
+// A shard's words, from `wordsOf`. The first five have a bit for each slot. A free slot has none.
+//
+//   who      step              sets                                              clears
+//   shard    asks              USED, WANTED
+//   thread   accepts                                                             WANTED
+//   thread   ends the read     FINISHED; FAILED on an error; STUCK on a timeout
+//   shard    takes the result                                                    USED, FINISHED, FAILED
+//   thread   hears from a disk that was late                                     STUCK
 /** The shard has asked for a read, and not taken its result. */
 export const USED = 0;
 export const WANTED = 1;
@@ -141,6 +149,13 @@ export class DiskMemory {
     Atomics.store(this.words, index, value);
   }
 
+  /** Which of a shard's five masks have the slot, with the bit `1 << USED` and so on for each. */
+  stateOf(shard: number, slot: number): number {
+    let state = 0;
+    for (let mask = USED; mask <= STUCK; mask++) state |= ((this.word(wordsOf(shard) + mask) >>> slot) & 1) << mask;
+    return state;
+  }
+
   /** Ends a shard's reads as failed. */
   failReads(shard: number): void {
     const own = wordsOf(shard);
@@ -183,8 +198,9 @@ export class DiskMemory {
     }
   }
 
-  unlock(): void {
-    Atomics.store(this.words, LOCK, 0);
+  unlock(holder: number): void {
+    const before = Atomics.compareExchange(this.words, LOCK, holder, 0);
+    assert(before === holder, 'only the holder of the lock has changed the front buffer');
     Atomics.notify(this.words, LOCK);
   }
 }

@@ -4,6 +4,7 @@
  *
  * Next: transfers.ts, on the disk thread.
  */
+import { assert } from '../base/assert.js';
 import { DISK_BUSY, DISK_OVERWRITTEN, DISK_REFUSED, SYNC_SLOT } from '../engine/layout/disk.js';
 import { MIB } from '../engine/layout/memory.js';
 import {
@@ -91,7 +92,7 @@ export class DiskPort {
       shared.add(hasRoom ? SKIPPED_FOR_BUDGET : SKIPPED_FOR_DISK);
     }
     const position = shared.number(FRONT_POSITION) + fill;
-    shared.unlock();
+    shared.unlock(this.#shard + 1);
     if (fill + bytes >= WRITE_BYTES) shared.threadBell.ring();
     return isTaken ? position : DISK_REFUSED;
   }
@@ -204,6 +205,8 @@ export class DiskPort {
   #ask(slot: number, position: number, bytes: number, address: number): number {
     const { shared } = this;
     if (shared.word(READS) === DOWN) return DISK_REFUSED;
+    assert(shared.stateOf(this.#shard, slot) === 0, 'a read gets a free slot');
+    assert(spanOf(position, bytes) <= READ_BYTES_MAX, 'a read stays within its area');
     const numbers = slotOf(this.#shard, slot);
     shared.numbers[numbers + SLOT_POSITION] = position;
     shared.numbers[numbers + SLOT_BYTES] = bytes;
@@ -235,6 +238,7 @@ export class DiskPort {
   /** Frees a finished slot, and copies its record to the address `to`, unless that is 0. False if the read has failed. */
   take(slot: number, into: Uint8Array, to: number): boolean {
     const { shared } = this;
+    assert((shared.word(this.#own + FINISHED) & (1 << slot)) !== 0, 'a result is taken when its read has ended');
     const wasRead = (shared.word(this.#own + FAILED) & (1 << slot)) === 0;
     if (wasRead && to !== 0) {
       const numbers = slotOf(this.#shard, slot);

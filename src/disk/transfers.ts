@@ -5,6 +5,7 @@
  * Next: file.ts.
  */
 import { performance } from 'node:perf_hooks';
+import { assert, debugAssert } from '../base/assert.js';
 import { SYNC_SLOT } from '../engine/layout/disk.js';
 import type { CacheFile } from './file.js';
 import {
@@ -39,8 +40,10 @@ import {
   spanOf,
   THREAD_HOLDS,
   TIMEOUT_MS,
+  USED,
   WANTED,
   WELL,
+  WRITE_BUFFER_BYTES,
   WRITE_BYTES,
   WRITE_ERRORS,
   WRITES,
@@ -123,6 +126,8 @@ export class Transfers {
     const bytes = shared.number(numbers + SLOT_BYTES);
     const address = shared.number(numbers + SLOT_ADDRESS);
     const read: Read = { shard, slot, position, bytes, address, since: performance.now(), ageMs: 0, isStuck: false };
+    assert(shared.stateOf(shard, slot) === 1 << USED, 'a wanted slot has no result, and no read of the disk');
+    assert(position >= 0 && position + bytes <= this.#end, 'a record is read after it was appended');
     const buffered = this.#bufferedAt(position);
     if (buffered >= 0) {
       shared.bytes.copyWithin(address + (position % BLOCK), buffered, buffered + bytes);
@@ -133,6 +138,11 @@ export class Transfers {
     } else {
       this.#queued.push(read);
     }
+  }
+
+  /** The position after the last record. Without the lock, it may only be too low. */
+  get #end(): number {
+    return this.#shared.number(FRONT_POSITION) + this.#shared.word(FILL);
   }
 
   /** The address of a record that is not in the file yet, or -1. */
@@ -146,6 +156,8 @@ export class Transfers {
 
   #finish({ shard, slot }: Read, wasRead: boolean): void {
     const { words, hostBell } = this.#shared;
+    // The shard would otherwise take these bytes for the result of another read.
+    assert((this.#shared.stateOf(shard, slot) & ~(1 << STUCK)) === 1 << USED, 'a read ends once');
     if (!wasRead) Atomics.or(words, wordsOf(shard) + FAILED, 1 << slot);
     Atomics.or(words, wordsOf(shard) + FINISHED, 1 << slot);
     if (slot === SYNC_SLOT) Atomics.notify(words, wordsOf(shard) + FINISHED);
@@ -160,6 +172,10 @@ export class Transfers {
     while (this.#queued.length !== 0 && this.#reading.size + Number(this.#writing !== undefined) < this.#lanes) {
       this.#read(this.#queued.shift() as Read);
     }
+    debugAssert(
+      this.#reading.size + Number(this.#writing !== undefined) <= this.#lanes,
+      'a thread of the pool stays free',
+    );
     this.#report();
     if (isWriteDue || this.#isBusy) this.#timer ??= setTimeout(this.#tick, TICK_MS).unref();
   }
@@ -198,8 +214,13 @@ export class Transfers {
   /** Swaps the buffers, and writes the full one. If the lock is not to be had, the next tick tries again. */
   #write(): void {
     const shared = this.#shared;
+    assert(this.#writing === undefined, 'the shards get a buffer only after it was written');
     if (!shared.lock(THREAD_HOLDS, LOCK_TRIES)) return;
     const bytes = wholeBlocks(shared.word(FILL));
+    assert(
+      bytes <= Math.min(WRITE_BUFFER_BYTES, shared.number(SIZE)),
+      'a write overlaps neither the other buffer nor itself',
+    );
     const write = {
       position: shared.number(FRONT_POSITION),
       address: shared.writeBuffer(shared.word(FRONT)),
@@ -221,9 +242,10 @@ export class Transfers {
   /** Empties the front buffer, and unlocks it. */
   #restartFront(position: number): void {
     const shared = this.#shared;
+    assert(position >= this.#end && position % BLOCK === 0, 'the front begins a block, and no position is given twice');
     shared.numbers[FRONT_POSITION] = position;
     Atomics.store(shared.words, FILL, 0);
-    shared.unlock();
+    shared.unlock(THREAD_HOLDS);
   }
 
   /** The keys of the lost records are evicted when their checksums fail. */
@@ -236,7 +258,7 @@ export class Transfers {
     // The file is sparse. On a full disk, it can go on with the blocks that it has.
     const isFull = error.code === 'ENOSPC' || error.code === 'EDQUOT' || error.code === 'EFBIG';
     if (!isFull || position % size === 0 || !shared.lock(THREAD_HOLDS, LOCK_TRIES)) return;
-    this.#restartFront(Math.ceil((shared.number(FRONT_POSITION) + shared.word(FILL)) / size) * size);
+    this.#restartFront(Math.ceil(this.#end / size) * size);
   }
 
   readonly #tick = (): void => {

@@ -38,4 +38,4 @@ port.on('message', () => {
   tell({ type: 'removed' });
 });
 const isInMemory = process.platform === 'linux' && IN_MEMORY.includes(statfsSync(path).type);
-tell({ type: 'ready', isDirect: file.isDirect, isInMemory, freeBytes: freeSpaceOf(path)() });
+tell({ type: 'ready', isDirect: file.isDirect, isInMemory, freeBytes: freeSpaceOf(path) });

@@ -4,9 +4,12 @@ import { sweepStubs } from "./disk/sweep";
 import { givePages, reviewBudget } from "./eviction/budget";
 import { enforceLimits } from "./eviction/limits";
 import { adoptSome, evict, pickVictim } from "./eviction/policy";
+import { shrinkQueues } from "./eviction/queues";
 import { closeGaps, overTarget } from "./eviction/reclaim";
 import { expireFields } from "./expiry/fields";
+import { ageSome } from "./keyspace/aging";
 import { freeDeadKeys } from "./keyspace/flush";
+import { regainHeadroom } from "./memory/commit";
 import { compactNodes, compactOne, hasGaps } from "./memory/compact";
 import { pagesInExcess } from "./memory/grant";
 import { releaseIdle } from "./memory/slab";
@@ -24,11 +27,12 @@ export const SPARE_SLABS: u32 = 4;
 /** Makes one step of housekeeping; false when there is nothing to do. */
 export function housekeep(): bool {
   state().changing = 1;
+  regainHeadroom();
   // Keep flushed and invalidated keys during a snapshot: freeing them would force copies.
   const busy = freeNodes(BLOCKS_PER_STEP) || (state().snapshotPhase != SAVING && freeDeadKeys()) || adoptSome()
     || sweepStubs() || enforceLimits() || givePages() || indexSome()
     || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS) || closeGaps())
-    || compressInBackground();
+    || shrinkQueues() || ageSome() || compressInBackground();
   reviewBudget();
   state().excessPages = min(state().excessPages, pagesInExcess());
   state().changing = 0;

@@ -8,6 +8,7 @@ import { initSample } from "./curve/sample";
 import { forgetNames } from "./dict/hashed-names";
 import { initWheels } from "./expiry/wheel";
 import { forgetSuspended } from "./job/suspended";
+import { initAging } from "./keyspace/aging";
 import { initDatabases, physicalOf, rootOf } from "./keyspace/databases";
 import { initCas } from "./keyspace/extension";
 import { HEAP, LOCKS, LOCKS_SIZE, PAGE_SHIFT, STATE, STATE_SIZE } from "./layout/memory";
@@ -23,6 +24,7 @@ import { framer, initStaging } from "./wire/staging";
 export { commandEntry, defineCommand } from "./wire/commands";
 export { levelOfRdbType, setLevel } from "./level";
 export { hashOf } from "./index/hash";
+export { refusedGrowths } from "./memory/commit";
 
 // A shard's memory. The caller must hold the ownership word.
 export { setEncodings } from "./command/encodings";
@@ -31,7 +33,8 @@ export { addDatabaseRule, configure, setMeasuring } from "./command/configure";
 export { logFailures, logIndex, logMs, setMark, setReplicated, suspendedLogged } from "./command/logged";
 export { refuseData } from "./lost-write";
 export { largestAt, largestRun, largestShared, largestValue } from "./memory/largest";
-export { longestFreeRun } from "./memory/pages";
+export { committedCapacity } from "./memory/commit";
+export { longestFreeRun, trimHeap } from "./memory/pages";
 export { keepAdmitted } from "./memory/reads";
 export { countSlots } from "./index/slot-counts";
 export { execute } from "./command/execute";
@@ -45,12 +48,11 @@ export { checkValues } from "./value/check";
 export { setQuota } from "./eviction/limits";
 export { bytesIn } from "./eviction/pools";
 export { plainCopyBytes } from "./compression/copies";
-export { keepPlain } from "./compression/schedule";
 export { hasIdleWork, setCompressesWhileIdle } from "./compression/schedule";
 export { compressWhileIdle } from "./background";
 export { compressesToLoad } from "./snapshot/overdraft";
 export { setBehind } from "./compression/serving";
-export { compressedValues, savedBytes, savedOnlyHere } from "./compression/value";
+export { compressedValues, savedBytes } from "./compression/value";
 export { victimIdleSeconds } from "./eviction/victim-age";
 export { hasGarbage, liveBytes, unsharedBytes, usedBytes } from "./eviction/usage";
 export { areReadsUrgent, listedReads, setReplica } from "./eviction/shared-reads";
@@ -81,12 +83,13 @@ export { describeKey } from "./wait/describe";
 export * from "./unit/exports";
 
 // The acceptor's memory.
+export { sizeCode } from "./base/size-code";
 export { begunBytes, recordParcels, routeRecords } from "./bins/frames";
 export { setPartitioned } from "./bins/states";
 export { listShards } from "./cross-shard/shards";
 export { beginGauge, endGauge, stepGauge } from "./serial/gauge";
 export {
-  allowanceLeft, boundCode, chargeCopies, chargedCopies, chargedGrowth, closeCharges, limitGrowth, limitGrowthIn,
+  allowanceLeft, chargeCopies, chargedCopies, chargedGrowth, closeCharges, limitGrowth, limitGrowthIn,
   limitTolerance, mayChargeCopies, releaseCharges, valueBound, worstGrowth,
 } from "./wire/account";
 export { setLongLocks } from "./wire/long-locks";
@@ -115,6 +118,7 @@ export { shardOfKey } from "./wire/sharding";
 export { addSource, newRerouter, reroute, stoppedBatch, takeParcels } from "./wire/reroute";
 
 // The RDB codec's memory.
+export { codecArea } from "./snapshot/rdb/areas";
 export {
   initCodec, setCodecAhead, codecConsumed, codecCrc, codecDigest, codecKeys, codecKeysInBin, codecVersion,
   countCodecBins,
@@ -159,6 +163,7 @@ export function initShard(
   initSample(shards);
   initEncodings();
   initWheels(<i64>nowMs);
+  initAging(<u32>(<i64>nowMs / 1000));
   // A failure may have interrupted a cross-shard command, or a pipeline.
   setCurrentPart(0);
   forgetNames();

@@ -8,6 +8,7 @@ import { state } from "./state";
 export const LEVEL_8: u32 = 8;
 export const LEVEL_9: u32 = 9;
 export const LEVEL_10: u32 = 10;
+export const LEVEL_11: u32 = 11;
 
 export function setLevel(level: u32): void {
   state().level = level;

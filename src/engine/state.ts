@@ -23,6 +23,17 @@ export class State {
   usedBytes: u64;
   peakBytes: u64;
 
+  /** memory/commit.ts: the heap has grown into its headroom, the long area holds a value, and the system's refusals. */
+  lacksHeadroom: bool;
+  usesLongArea: bool;
+  refusedGrowths: u32;
+
+  /** keyspace/aging.ts: the first second with a fine use stamp, the same after the current sweep, and its position. */
+  fineFrom: u32;
+  nextFineFrom: u32;
+  agedDatabase: u32;
+  agedPrefix: u32;
+
   /** eviction/budget.ts: whether pages come from a shared budget, and what has changed since the last report. */
   sharesBudget: bool;
   mustReport: bool;
@@ -101,6 +112,8 @@ export class State {
   /** eviction/: whether any pool evicts, the items in all queues, the ghosts, and adoption. */
   evicts: bool;
   queuedItems: u32;
+  /** The most queued items since `shrinkQueues`. */
+  mostQueued: u32;
   /** 0 or ERA; flips when the queues are emptied. */
   era: u32;
   ghostTable: u32;
@@ -332,12 +345,8 @@ export class State {
   compressedFields: u32;
   savedBytes: i64;
   lastCompressedId: u64;
-  /** The part of `savedBytes` that is in hashes. */
-  savedHashBytes: i64;
-  /** The long values (layout/compression.ts), and the parts of `savedBytes` in such strings and in such fields. */
+  /** The long values (layout/compression.ts). */
   longValues: u32;
-  savedInLongStrings: i64;
-  savedInLongFields: i64;
   /** compression/copies.ts: the table or 0, the hand of its CLOCK, the newest copy, and all with their pages. */
   copyTable: usize;
   copyHand: u32;
@@ -352,9 +361,6 @@ export class State {
   mayCompress: bool;
   isCompressing: bool;
   compressesEveryPool: bool;
-  /** PLAIN_... (layout/compression.ts): as the host has asked, and as the shard has noticed. */
-  wantsPlain: u8;
-  keepsPlain: u8;
   /** The part of `snapshotPages` that lets writes go on until the strings that wait are compressed. */
   backlogPages: u32;
   /** `plainBytes` at its start; `usedBytes` after the last run, and when nothing was last left to compress. */
@@ -480,8 +486,12 @@ export const DISK_READS_SIZE: u32 = 672;
 export const DISK_CHECKSUM: u32 = DISK_READS + DISK_READS_SIZE;
 export const DISK_TOUCHED: u32 = DISK_CHECKSUM + 64;
 
+/** The addresses of the codec's areas (snapshot/rdb/areas.ts). */
+export const AREAS: u32 = DISK_TOUCHED + 8;
+export const AREAS_SIZE: u32 = 24;
+
 /** Space for one out-structure; see `outStructure`. */
-const OUT_STRUCTURE: u32 = DISK_TOUCHED + 8;
+const OUT_STRUCTURE: u32 = AREAS + AREAS_SIZE;
 const OUT_STRUCTURE_SIZE: u32 = 80;
 
 export const STATE_END: u32 = OUT_STRUCTURE + OUT_STRUCTURE_SIZE;

@@ -8,6 +8,8 @@ import { Problem } from './problem.js';
 
 /** Bytes of one body per iteration of the event loop. Node.js would read 2 MiB in a row. */
 const TURN_BYTES = 128 * 1024;
+/** A longer body is copied as it comes, if its length is known. The C allocator would never return so many chunks. */
+const COLLECTED_MAX = 1024 ** 2;
 
 /** Requests waiting for `100 Continue`, each with the function that sends it. */
 const pendingContinue = new WeakMap<IncomingMessage, () => void>();
@@ -42,6 +44,7 @@ export function readBody(
   pendingContinue.get(req)?.();
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
+    let whole: Buffer | undefined;
     let length = 0;
     let pausedAt = 0;
     let isWhole = false;
@@ -52,14 +55,22 @@ export function readBody(
         reject(tooLarge(limit));
         return;
       }
-      chunks.push(chunk);
+      if (whole !== undefined) chunk.copy(whole, length - chunk.length);
+      else chunks.push(chunk);
+      if (whole === undefined && length > COLLECTED_MAX && announced !== undefined) {
+        whole = Buffer.allocUnsafeSlow(Number(announced));
+        Buffer.concat(chunks.splice(0)).copy(whole);
+      }
       if (length - pausedAt < TURN_BYTES) return;
       pausedAt = length;
       yieldToOthers(req);
     });
     req.on('end', () => {
       isWhole = true;
-      resolve(chunks.length === 1 ? (chunks[0] as Buffer) : slices.run(joined(chunks, length)));
+      resolve(
+        whole?.subarray(0, length) ??
+          (chunks.length === 1 ? (chunks[0] as Buffer) : slices.run(joined(chunks, length))),
+      );
     });
     const onEnded = (): void => {
       // Only create the error when needed: it costs a tenth of a short request's time.

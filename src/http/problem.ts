@@ -54,13 +54,14 @@ const STATUSES: Readonly<Record<string, number>> = {
   UNKNOWNOUTCOME: 504,
 };
 
+export function statusOf({ code, message }: ReplyError): number {
+  return ownValue(STATUSES, code) ?? (message.includes('was restarted') ? 503 : 400);
+}
+
 /** Converts an error to a Problem; undefined for internal errors. */
 export function problemOf(error: unknown): Problem | undefined {
   if (error instanceof Problem) return error;
-  if (!(error instanceof ReplyError)) return undefined;
-  const { code, message } = error;
-  const status = ownValue(STATUSES, code) ?? (message.includes('was restarted') ? 503 : 400);
-  return new Problem(status, message, {}, code);
+  return error instanceof ReplyError ? new Problem(statusOf(error), error.message, {}, error.code) : undefined;
 }
 
 /** How a protocol writes its errors. */

@@ -16,6 +16,7 @@ import { isChannelsPath, SOCKET_PATH, serveChannels, serveTicket, TICKETS_PATH }
 import type { HttpContext } from './context.js';
 import { health, liveness, readiness } from './health.js';
 import { documentOf } from './json/document.js';
+import { assertMayWriteKeys, assertServesKeys, keysRefusal } from './key-access.js';
 import { etagOf, isNotModified } from './keys/etag.js';
 import { KEYS_PATH } from './keys/key-request.js';
 import { serveKey } from './keys/resource.js';
@@ -30,7 +31,7 @@ import { admit, assertMayRun, METHODS } from './request-checks.js';
 import { sendChunks, sendEmpty, sendJson } from './send.js';
 import { checkParameters, SERVER, type Target, targetOf } from './target.js';
 
-type Page = (res: ServerResponse, query: Target['query']) => void | Promise<void>;
+type Page = (res: ServerResponse, query: Target['query'], user: User) => void | Promise<void>;
 
 /** Pages are self-contained, so the policy forbids external resources. */
 const PAGE_HEADERS = {
@@ -44,6 +45,7 @@ const PAGE_HEADERS = {
 
 const JSON_HEADERS = { 'Content-Type': 'application/json', 'Cache-Control': 'no-cache' };
 
+const CLUSTER_PATH = '/v1/cluster';
 /** Allowed methods of the paths served by api/. */
 const API_METHODS: Readonly<Record<string, string>> = {
   '/v1/keys': 'GET, HEAD, OPTIONS',
@@ -51,7 +53,7 @@ const API_METHODS: Readonly<Record<string, string>> = {
   '/v1/keys:hottest': 'GET, HEAD, OPTIONS',
   '/v1/keys:biggest': 'GET, HEAD, OPTIONS',
   '/v1/commands': 'POST, OPTIONS',
-  '/v1/cluster': 'GET, HEAD, OPTIONS',
+  [CLUSTER_PATH]: 'GET, HEAD, OPTIONS',
   ...Object.fromEntries(
     ['add', 'promote', 'quorum', 'remove', 'snapshot', 'transfer'].map((name) => [
       `/v1/cluster/${name}`,
@@ -65,6 +67,9 @@ const HISTORY_PATH = '/dashboard/history';
 const TOP_KEYS_PATH = '/dashboard/keys';
 const CURVE_PATH = '/dashboard/curve';
 const COMMANDS_PATH = '/dashboard/commands';
+const EDIT_PATH = '/dashboard/edit';
+/** Those of them that `http-api` governs. */
+const DASHBOARD_KEY_PATHS: ReadonlySet<string> = new Set([TOP_KEYS_PATH, COMMANDS_PATH, EDIT_PATH]);
 /** Commands that the user must be allowed to run to see each page. */
 const PAGE_NEEDS: Readonly<Record<string, readonly string[]>> = {
   '/metrics': ['info'],
@@ -108,13 +113,19 @@ export class Router {
       ],
       ['/openapi.json', (res) => this.#sendDescription(res)],
       ['/', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/pages.js')).DASHBOARD_PAGE)],
-      [STATS_PATH, async (res) => sendUncached(res, await server.slices.run(dashboardStats(server)))],
+      [STATS_PATH, (res, _query, user) => this.#sendStats(res, user)],
       [HISTORY_PATH, (res, query) => this.#sendHistory(res, query)],
       [TOP_KEYS_PATH, async (res) => sendUncached(res, await topKeys(server))],
       [CURVE_PATH, async (res) => sendUncached(res, await curveReport(server))],
       ['/chat', (res) => this.#sendChat(res)],
       ['/docs', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/pages.js')).DOCS_PAGE)],
     ]);
+  }
+
+  async #sendStats(res: ServerResponse, user: User): Promise<void> {
+    const { server } = this.#context;
+    const whyNoKeys = keysRefusal(server, res.req.socket, user)?.message ?? null;
+    sendUncached(res, await server.slices.run(dashboardStats(server, whyNoKeys)));
   }
 
   async #sendHistory(res: ServerResponse, query: Target['query']): Promise<void> {
@@ -149,7 +160,7 @@ export class Router {
   servePlain(req: HttpRequest, res: HttpResponse, target: Target = targetOf(req.url ?? '/')): Promise<void> {
     const user = admit(this.#context.server, req, res, target);
     if (user === undefined) return Promise.resolve();
-    this.#checkApi(req, target.path);
+    this.#checkApi(req, target.path, user);
     return serveKey(this.#context, req, res, target, user);
   }
 
@@ -164,23 +175,24 @@ export class Router {
       : undefined;
     const user = admit(server, req, res, target, ticketUser);
     if (user === undefined) return;
-    if (path.startsWith('/v1/')) this.#checkApi(req, path);
+    if (path.startsWith('/v1/')) this.#checkApi(req, path, user);
+    else if (DASHBOARD_KEY_PATHS.has(path)) assertServesKeys(server, req.socket, user);
     if (isChannelsPath(path)) return serveChannels(this.#context, req, res, target, user);
     if (path === TICKETS_PATH) return serveTicket(this.#context, req, res, target, user);
     if (path === SOCKET_PATH)
       throw new Problem(426, 'there is a WebSocket here', { Upgrade: 'websocket', Connection: 'Upgrade' });
     if (API_METHODS[path] !== undefined) return this.#serveApi(req, res, target, user);
-    if (path === COMMANDS_PATH) return this.#serveDashboard(req, res, target, user);
+    if (path === COMMANDS_PATH || path === EDIT_PATH) return this.#serveDashboard(req, res, target, user);
     await this.#servePage(req, res, target, user);
   }
 
-  #checkApi({ method = '' }: HttpRequest, path: string): void {
-    const { httpApi } = this.#context.server.config.current;
-    if (httpApi === 'off') throw new Problem(404, 'the API is off (http-api)');
+  #checkApi({ method = '', socket }: HttpRequest, path: string, user: User): void {
+    const { server } = this.#context;
+    // The cluster's status names no key, and the dashboard shows it too.
+    if (path === CLUSTER_PATH && server.config.current.httpApi !== 'off') return;
+    assertServesKeys(server, socket, user);
     // These POSTs may be read-only; each operation is checked separately.
-    const isCheckedLater = path === '/v1/keys:batch' || path === '/v1/commands' || path === TICKETS_PATH;
-    if (httpApi === 'read-only' && !isCheckedLater && !READS.has(method))
-      throw new Problem(403, 'the API is read-only (http-api)');
+    if (!READS.has(method) && !BULK_PATHS.has(path) && path !== TICKETS_PATH) assertMayWriteKeys(server);
   }
 
   async #serveApi(req: IncomingMessage, res: ServerResponse, { path, query }: Target, user: User): Promise<void> {
@@ -216,12 +228,16 @@ export class Router {
   }
 
   /** Runs commands for the dashboard's key browser and command box. */
-  async #serveDashboard(req: IncomingMessage, res: ServerResponse, { query }: Target, user: User): Promise<void> {
+  async #serveDashboard(req: IncomingMessage, res: ServerResponse, { path, query }: Target, user: User): Promise<void> {
     const headers = { Allow: 'POST, OPTIONS' };
     if (req.method === 'OPTIONS') return sendEmpty(res, 204, headers);
     if (req.method !== 'POST') throw new Problem(405, `there is no ${req.method} here`, headers);
     checkParameters(query, 'db', 'encoding');
     const body = await readJson(req, this.#context);
+    if (path === EDIT_PATH) {
+      const { runEdit } = await import('./page/edit.js');
+      return sendUncached(res, await runEdit(this.#context, user, body, query?.get('db')));
+    }
     const { runDashboardCommands } = await import('./api/dashboard-commands.js');
     res.setHeader('Cache-Control', 'no-store');
     await this.#context.server.slices.run(
@@ -241,7 +257,7 @@ export class Router {
     if (!READS.has(method)) throw new Problem(405, `there is no ${method} here`, { Allow: PAGE_METHODS });
     if (path !== '/readyz') checkParameters(query, ...(path === HISTORY_PATH ? ['from'] : []));
     assertMayRun(this.#context.server.access, user, req, ...(PAGE_NEEDS[path] ?? []));
-    await page(res, query);
+    await page(res, query, user);
   }
 }
 

@@ -12,7 +12,7 @@ export function* sendChunks(
 ): Steps<void> {
   text.add('\n');
   const parts = text.end();
-  res.writeHead(200, { 'Content-Type': 'application/json', 'Content-Length': text.bytes, ...headers });
+  res.writeHead(text.status, { 'Content-Type': 'application/json', 'Content-Length': text.bytes, ...headers });
   for (const part of parts) {
     res.write(part);
     yield;

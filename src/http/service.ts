@@ -14,6 +14,7 @@ import { isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
 import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
 import type { TlsHandshaker } from '../acceptor/tls/handshaker.js';
 import { TIMER_MAX_MS, timerMs } from '../base/timer.js';
+import { plainPortOf } from '../config/plain-ports.js';
 import { expectBody } from './body.js';
 import type { HttpParts } from './context.js';
 import { HttpContext } from './context.js';
@@ -22,7 +23,7 @@ import { KEEP_ALIVE_EXTRA_MS, openConnection, type PlainConnection, type PlainPo
 import { Problem, type ProblemFormat, problemOf, sendProblem } from './problem.js';
 import { Router } from './router.js';
 import { type Backed, StalledPipelines } from './stalled-pipelines.js';
-import { RequestWithOffer, Upgrades } from './upgrade.js';
+import { shouldUpgrade, Upgrades } from './upgrade.js';
 
 /** The port for `http-port auto`. */
 const DEFAULT_PORT = 8080;
@@ -106,7 +107,8 @@ export class HttpService {
 
   /** Rejects if an address cannot be bound. */
   async listen(): Promise<void> {
-    const { httpPort, httpTlsPort, upstashPort, httpBind } = this.#server.config.current;
+    const { httpTlsPort, upstashPort, httpBind } = this.#server.config.current;
+    const httpPort = plainPortOf(this.#server.config.current, 'httpPort');
     if (upstashPort !== 0) {
       const upstash = new (await import('./upstash/router.js')).UpstashRouter(this.#context);
       const listen = (host: string, at: number) => this.#listen(this.#newListener(upstash), host, at);
@@ -165,7 +167,7 @@ export class HttpService {
       keepAliveTimeout: Math.min(timerMs(current.httpKeepAlive), TIMER_MAX_MS - KEEP_ALIVE_EXTRA_MS),
       connectionsCheckingInterval: CHECK_MS,
       noDelay: true,
-      IncomingMessage: RequestWithOffer,
+      shouldUpgradeCallback: shouldUpgrade,
     };
     const listener = createServer(options, (req, res) => this.#serve(req, res, protocol));
     listener.maxHeadersCount = MAX_HEADERS;
@@ -232,6 +234,8 @@ export class HttpService {
   }
 
   #serve(req: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
+    // Node drops the bytes that arrive with an offer to upgrade, behind it. The client must learn that they do not run.
+    if (req.headers.upgrade !== undefined) res.shouldKeepAlive = false;
     // Pipelined requests run one at a time, so that each sees the effects of the earlier ones, and a client
     // that does not read makes the server hold only one response.
     const before = this.#last.get(req.socket);
@@ -242,7 +246,7 @@ export class HttpService {
 
   #route(req: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
     const { socket } = req;
-    // Nobody would learn the outcome, and before Node.js 24 the response would never close.
+    // Nobody would learn the outcome.
     if (socket.destroyed || socket.writableEnded) return;
     // The requests that are queued behind this one are still answered.
     if (res.shouldKeepAlive && !this.#keepsAlive() && this.#last.get(socket) === res) res.shouldKeepAlive = false;

@@ -1,6 +1,6 @@
 /** WebSocket upgrades. They pass the usual checks (request-checks.ts), and unlisted origins are refused outright. */
 
-import { IncomingMessage, ServerResponse } from 'node:http';
+import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebSocket, WebSocketServer } from 'ws';
 import type { User } from '../acceptor/acl/user.js';
@@ -9,6 +9,7 @@ import { checkChannel } from './channels/permission.js';
 import { SOCKET_PATH } from './channels/resource.js';
 import type { Chat } from './chat/chat.js';
 import type { HttpContext } from './context.js';
+import { assertServesKeys } from './key-access.js';
 import { Problem, problemOf, sendProblem } from './problem.js';
 import { admit, hostOf, isForbiddenOrigin } from './request-checks.js';
 import { checkParameters, type Target, targetOf } from './target.js';
@@ -20,23 +21,8 @@ type Serve = (web: WebSocket) => void;
 
 const offersWebSocket = ({ headers }: IncomingMessage): boolean => headers.upgrade?.toLowerCase() === 'websocket';
 
-/** The requests that Node's parser has taken for upgrades. */
-const offers = new WeakSet<IncomingMessage>();
-
-/**
- * Makes `node:http` serve a request like any other if it offers a protocol but WebSocket, as Java's client and
- * `curl --http2` do. Node decides by this property. Its option `shouldUpgradeCallback` is missing before 22.21.
- */
-export class RequestWithOffer extends IncomingMessage {
-  get upgrade(): boolean {
-    return offers.has(this) && (this.method === 'CONNECT' || offersWebSocket(this));
-  }
-
-  set upgrade(isOffered: boolean | null) {
-    if (isOffered) offers.add(this);
-    else offers.delete(this);
-  }
-}
+/** An offer of another protocol, as from Java's client and `curl --http2`, is served like any request. */
+export const shouldUpgrade = (req: IncomingMessage): boolean => req.method === 'CONNECT' || offersWebSocket(req);
 
 export class Upgrades {
   readonly #context: HttpContext;
@@ -44,7 +30,7 @@ export class Upgrades {
   #library: Promise<WebSocketServer> | undefined;
   #chat: Promise<Chat> | undefined;
 
-  /** `serveOrdinary` gets the offers of other protocols, on Bun, which does not go by `RequestWithOffer`. */
+  /** `serveOrdinary` gets the offers of other protocols, on Bun, which does not ask `shouldUpgrade`. */
   constructor(context: HttpContext, serveOrdinary: (req: IncomingMessage, res: ServerResponse) => void) {
     this.#context = context;
     this.#serveOrdinary = serveOrdinary;
@@ -103,6 +89,7 @@ export class Upgrades {
 
   async #route(req: IncomingMessage, { path, query }: Target, user: User): Promise<Serve> {
     const context = this.#context;
+    assertServesKeys(context.server, req.socket, user);
     checkParameters(query, 'ticket');
     if (path === CHAT_SOCKET_PATH && context.server.config.current.httpChat) {
       this.#chat ??= import('./chat/chat.js').then(({ Chat }) => new Chat(context));
@@ -113,7 +100,6 @@ export class Upgrades {
       throw new Problem(404, `there is no WebSocket at ${path}`);
     const name = path === SOCKET_PATH ? undefined : nameOfPath(path);
     if (name !== undefined) checkChannel(context, 'subscribe', 'channel', name, user);
-    else if (context.server.config.current.httpApi === 'off') throw new Problem(404, 'the API is off (http-api)');
     const { serveSocket } = await import('./channels/socket.js');
     return (web) => serveSocket(context, web, req, user, name);
   }

@@ -5,17 +5,19 @@
 
 import { openFiles, openFilesLimit } from '../base/files/open-files.js';
 import type { Logger } from '../base/logger/index.js';
-import type { LiveConfig } from '../config/index.js';
+import { type Config, hasLog, type LiveConfig } from '../config/index.js';
+import { parsePeers } from '../config/peers.js';
+import { scriptThreadsFor } from '../coordinator/transactions/scripts/executor.js';
 
-/** Descriptors for files opened later (log, snapshots, configuration) and for clients being rejected. */
-const RESERVED = 32;
-/** Extra descriptors for the log, which keeps its segments open, and for each peer. */
+/** Descriptors for files opened later (snapshots, configuration, code) and for clients being rejected. */
+const RESERVED = 8;
+/** Extra descriptors for the log, which has a thread and keeps its segments open, and for each peer. */
 const RESERVED_LOG = 12;
 const RESERVED_PEER = 4;
 /** For the links of a partitioned cluster, which `maxclients` does not count: about a dozen for each other node. */
 const RESERVED_LINKS = 128;
-/** Descriptors of a thread, which may not have started yet. */
-const PER_THREAD = 4;
+/** Descriptors of a thread's event loop. An I/O thread has one more, because it has sockets. */
+const PER_THREAD = 5;
 /** A node of a partitioned cluster may get guests, each a server of its own. */
 const SERVERS_MAX = 5;
 /** Assumed number of open files where they cannot be counted. */
@@ -40,17 +42,33 @@ export function divide({ available, maxclients, http }: Wanted): ClientLimits {
   return { maxclients: Math.max(1, Math.min(maxclients, available - web)), http: web };
 }
 
-/** Call this once the server has opened its files and ports. Returns the limit on HTTP connections. */
+/** The descriptors that a server may come to need for itself, beyond those that it has when it begins to listen. */
+function reservedFor(config: Config): number {
+  const { shards, ioThreads, peers, replicas, join } = config;
+  const servers = replicas > 1 || join !== '' ? SERVERS_MAX : 1;
+  // Each server has a thread for each shard, and one for snapshots.
+  const perServer = RESERVED + (shards + 1) * PER_THREAD + (hasLog(config) ? RESERVED_LOG : 0);
+  const threads = (ioThreads - 1) * (PER_THREAD + 1) + scriptThreadsFor(shards) * PER_THREAD;
+  const links = parsePeers(peers).length * RESERVED_PEER + (replicas !== 0 || join !== '' ? RESERVED_LINKS : 0);
+  return servers * perServer + threads + links;
+}
+
+/**
+ * Call this once the server has opened its files and ports. Returns the limit on HTTP connections. Throws if no
+ * descriptor is left for a client.
+ */
 export function limitClients(config: LiveConfig, log: Logger, hasHttp: boolean): number {
   const { current } = config;
   const limit = openFilesLimit();
   if (limit === undefined) return current.httpMaxConnections;
-  const { shards, appendonly, clusterEnabled, peers, replicas, join } = current;
-  const servers = replicas > 1 || join !== '' ? SERVERS_MAX : 1;
-  const perServer = RESERVED + shards * PER_THREAD + (appendonly || clusterEnabled ? RESERVED_LOG : 0);
-  const reserved =
-    servers * perServer + peers.length * RESERVED_PEER + (replicas !== 0 || join !== '' ? RESERVED_LINKS : 0);
-  const available = limit - (openFiles() ?? USUALLY_OPEN) - reserved;
+  const needed = (openFiles() ?? USUALLY_OPEN) + reservedFor(current);
+  const available = limit - needed;
+  if (available < 1) {
+    throw new Error(
+      `the system lets it open ${limit} files, and it needs ${needed} before any client. ` +
+        "Raise 'ulimit -n' or LimitNOFILE, or lower shards and io-threads",
+    );
+  }
   const wanted = { available, maxclients: current.maxclients, http: hasHttp ? current.httpMaxConnections : 0 };
   const { maxclients, http } = divide(wanted);
   if (maxclients < wanted.maxclients) {

@@ -1,11 +1,14 @@
 /** Runs a server's disk thread (disk/worker.ts): wakes shards for it, grants its budget of writes, and logs its trouble. */
+
 import { join } from 'node:path';
-import { setTimeout as after } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import { sumOfShards } from '../acceptor/stats/sum-of-shards.js';
 import { humanBytes } from '../base/human-bytes.js';
+import { oncePer } from '../base/rate-limit.js';
+import { THREAD_LIMITS } from '../base/system/thread-limits.js';
+import { within } from '../base/system/within.js';
 import { type Config, problemWithDiskCache } from '../config/index.js';
 import {
   BURST,
@@ -45,8 +48,7 @@ export class DiskCache {
   #grantedAt: number;
   #damaged = 0;
   #unread = 0;
-  /** By message, `elapsed()` when it was last logged. */
-  readonly #warnedAt = new Map<string, number>();
+  readonly #mayWarn = oncePer(WARNING_MS, () => this.#server.elapsed());
 
   /** Construct it before anything else listens to `appendonly`, so that it can refuse a change first. */
   constructor(server: Parts, shared: DiskMemory) {
@@ -86,7 +88,7 @@ export class DiskCache {
   /** Rejects if the file can't be created. */
   start(): Promise<void> {
     const workerData: DiskTask = { memory: this.#shared.memory, path: this.#path };
-    const resourceLimits = { maxYoungGenerationSizeMb: 1 };
+    const resourceLimits = { ...THREAD_LIMITS, maxYoungGenerationSizeMb: 1 };
     const worker = new Worker(new URL('../disk/worker.js', import.meta.url), { workerData, resourceLimits });
     this.#listen();
     return new Promise((resolve, reject) => {
@@ -138,9 +140,8 @@ export class DiskCache {
   }
 
   #warn(message: string, fields: object = {}): void {
-    const { log, elapsed } = this.#server;
-    if (elapsed() - (this.#warnedAt.get(message) ?? Number.NEGATIVE_INFINITY) < WARNING_MS) return;
-    this.#warnedAt.set(message, elapsed());
+    const { log } = this.#server;
+    if (!this.#mayWarn(message)) return;
     log.warning(message, { ...fields, file: this.#path, action: 'check that the disk is healthy and has free space' });
   }
 
@@ -181,9 +182,8 @@ export class DiskCache {
     const removed = new Promise<void>((resolve) => {
       this.#onRemoved = resolve;
     });
-    const timeout = new AbortController();
     worker.postMessage('stop');
-    await Promise.race([removed.then(() => worker.terminate()), after(STOP_MS, 0, { signal: timeout.signal })]);
-    timeout.abort();
+    const ended = removed.then(() => worker.terminate());
+    await within(STOP_MS, ended, { ref: true });
   }
 }

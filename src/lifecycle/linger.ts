@@ -2,8 +2,10 @@
  * What a server does between being told to stop and its shutdown (shutdown.ts). It serves as before, but /readyz fails
  * and HTTP responses end their connections.
  */
+
 import { setTimeout as after } from 'node:timers/promises';
 import { monotonic } from '../base/system/clocks.js';
+import { within } from '../base/system/within.js';
 import { isIndispensable } from '../coordinator/topology/tolerance.js';
 import type { HttpService } from '../http/index.js';
 import type { ServerParts } from './wiring/index.js';
@@ -29,7 +31,7 @@ export async function linger(
   // A single server's clients have nowhere else to go.
   await waitWhile(() => cluster.isEnabled && http?.hasBusyConnections === true, limitMs);
   const { keeper } = groups.standing;
-  if (keeper !== undefined) await Promise.race([keeper.announceWish(), after(groups.links.times.roundMs)]);
+  if (keeper !== undefined) await within(groups.links.times.roundMs, keeper.announceWish(), { ref: true });
   if (isIndispensable(server) && !isCut()) {
     log.notice('The cluster cannot spare this node yet: it waits for the missing ones', { ms: Math.round(limitMs) });
     await waitWhile(() => isIndispensable(server), began + limitMs - monotonic());

@@ -23,6 +23,7 @@ import { clearSocketPath } from '../acceptor/sockets/unix.js';
 import type { Traffic } from '../acceptor/stats/counters.js';
 import type { TlsParts } from '../acceptor/tls/parts.js';
 import { ANY, AUTO, type Config, resolveOutputPath } from '../config/index.js';
+import { isPlainPortOff, plainPortOf } from '../config/plain-ports.js';
 import { connectionErrorText } from '../coordinator/handlers/memcached/connection-error.js';
 import type { ClusterParts } from '../coordinator/topology/parts.js';
 import { CONN_MEMCACHED, CONN_UNDECIDED } from '../engine/layout/connection.js';
@@ -156,15 +157,13 @@ export class Listeners {
   /** Rejects if a required address cannot be bound. */
   async listen(): Promise<void> {
     const { config, log, access } = this.#server;
-    const { port, tlsPort, unixsocket, bind, memcachedPort, memcachedTlsPort, memcachedUdpPort, udpBind } =
-      config.current;
+    const { port, tlsPort, unixsocket, bind, memcachedTlsPort, memcachedUdpPort, udpBind } = config.current;
+    const memcachedPort = plainPortOf(config.current, 'memcachedPort');
     this.threads.enable();
     this.tlsAddresses = await this.#listenIfWanted(this.#respTls, tlsPort);
-    // As in Redis, port 0 disables the port. If there is no other way in, the system chooses one.
-    const isOnlyWay = tlsPort === 0 && unixsocket === '';
-    this.addresses = await this.#listenIfWanted(this.#resp, port === 0 && isOnlyWay ? ANY : port);
+    this.addresses = await this.#listenIfWanted(this.#resp, isPlainPortOff(config.current) ? 0 : port || ANY);
     const hasPort = this.addresses.length + this.tlsAddresses.length !== 0;
-    if (unixsocket !== '') await this.#listenOnSocket(hasPort);
+    if (unixsocket !== '') await this.#listenOnSocket();
     else if (!hasPort) throw new Error('none of the addresses to bind to is available');
     this.memcachedTlsAddresses = await this.#listenIfWanted(this.#memcachedTls, memcachedTlsPort);
     this.memcachedAddresses = await this.#listenIfFree(this.#memcached, bind, memcachedPort, MEMCACHED_PORT);
@@ -177,19 +176,15 @@ export class Listeners {
     }
   }
 
-  /** A server that has a port goes on without the socket: redis.conf often names a directory that only Redis has. */
-  async #listenOnSocket(hasPort: boolean): Promise<void> {
-    const { config, log } = this.#server;
+  async #listenOnSocket(): Promise<void> {
+    const { config } = this.#server;
     const { unixsocket, unixsocketperm } = config.current;
     const path = resolveOutputPath(config.current, unixsocket);
     try {
       await clearSocketPath(path);
       await this.#resp.listenAt(path);
     } catch (error) {
-      const problem = `can't listen on the Unix socket ${path}: ${(error as Error).message}`;
-      if (!hasPort) throw new Error(problem);
-      log.warning(`Going on with TCP alone: ${problem}`);
-      return;
+      throw new Error(`can't listen on the Unix socket ${path}: ${(error as Error).message}`);
     }
     if (unixsocketperm !== 0) chmodSync(path, unixsocketperm);
     this.socketPath = path;

@@ -42,7 +42,7 @@ export function watchOptions(parts: Environment & RequestParts & ClientParts & S
   });
   config.on('requirepass', (password) => {
     access.users.setDefaultPassword(password);
-    atOnce(access.changed(access.users.default));
+    atOnce(access.changed(new Set([access.users.default])));
   });
   config.on('acllog-max-len', () => queueMicrotask(() => access.log.trim()));
   config.on('slowlog-max-len', () => queueMicrotask(() => slowLog.trim()));

@@ -2,7 +2,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { adviseIoThreads } from '../acceptor/sockets/threads/advice.js';
-import { canTransferSockets } from '../acceptor/sockets/threads/io-threads.js';
+import { CAN_TRANSFER_SOCKETS } from '../acceptor/sockets/threads/io-threads.js';
 import { watchCompression } from '../acceptor/turn/idle-compression.js';
 import { memoLast } from '../base/memo.js';
 import { automaticIoThreads, thisMachine } from '../config/index.js';
@@ -16,7 +16,7 @@ import type { DiskCache } from './disk-cache.js';
 import { watchDisk } from './durability/disk-watch.js';
 import type { TooSmall } from './durability/too-small.js';
 import type { Listeners } from './listeners.js';
-import { watchFullShards, watchRefusals } from './memory-watch.js';
+import { watchFullShards, watchGrowth, watchRefusals } from './memory-watch.js';
 import { conditionOf, Rest } from './resting.js';
 import type { Snapshots } from './snapshot/snapshots.js';
 import type { SpareMemory } from './spare-memory.js';
@@ -56,12 +56,12 @@ export class Maintenance {
   constructor(parts: MaintenanceParts) {
     this.#parts = parts;
     this.#rest = new Rest(parts.host === undefined ? undefined : parts.host.#rest);
-    this.#memoryChecks = [watchBacklog, watchCompression, watchRefusals, watchFullShards].map((watch) =>
+    this.#memoryChecks = [watchBacklog, watchCompression, watchRefusals, watchFullShards, watchGrowth].map((watch) =>
       watch(parts.server),
     );
     this.#checkTolerance = parts.host === undefined ? watchTolerance(parts.server) : () => {};
     this.#checkDisk = watchDisk(parts.server);
-    this.#adviseIoThreads = parts.host === undefined && canTransferSockets() ? watchLoad(parts.server) : () => {};
+    this.#adviseIoThreads = parts.host === undefined && CAN_TRANSFER_SOCKETS ? watchLoad(parts.server) : () => {};
     if (parts.host === undefined) watchEventFeeds(parts.server);
     this.#timer = new Beat(REVIEW_MS, (dueAt) => this.review(dueAt));
   }

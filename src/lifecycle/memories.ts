@@ -2,15 +2,20 @@
 
 import { randomBytes } from 'node:crypto';
 import { READ_BYTES } from '../acceptor/turn/input.js';
+import { leavesSpare, MEMORIES_GROW, NO_MORE_MEMORY } from '../base/system/growing-memory.js';
 import { RUNTIME } from '../base/system/runtime.js';
 import type { Config, LiveConfig } from '../config/index.js';
 import { DiskMemory } from '../disk/memory.js';
 import { portTo } from '../disk/port.js';
 import { BudgetAccount } from '../rings/budget.js';
 import { collectGarbage } from '../shards/wasm/collect-garbage.js';
-import { Engine, type HashKey, reserveMemory } from '../shards/wasm/engine.js';
+import { Engine, type HashKey } from '../shards/wasm/engine.js';
+import { reserveMemory, SPARE_BESIDE_DATA } from '../shards/wasm/memory.js';
 import { writeTables } from '../shards/wasm/tables.js';
 import { applyToAcceptor, initShard } from './shard-settings.js';
+
+/** What a shard's thread, the consensus thread or the log's buffers commit later. V8 ends the process if they cannot. */
+const THREAD_BYTES = 64 * 1024 ** 2;
 
 /** Memory limit for the incomplete requests of all clients together. */
 const ACCEPTOR_BYTES = 2 * 1024 ** 3;
@@ -24,8 +29,8 @@ const CLIENTS_MAX = 65536;
 
 export interface Memories {
   /**
-   * In order: the acceptor's memory, the shards' and the consensus thread's (reserved even while there is no log). A
-   * shard's memory can be replaced (spare-memory.ts), so do not keep a reference to it.
+   * In order: the acceptor's memory, the shards' and the consensus thread's (reserved even while there is no log).
+   * Each can be replaced (spare-memory.ts), so do not keep a reference to it.
    */
   readonly all: WebAssembly.Memory[];
   readonly acceptor: Engine;
@@ -71,7 +76,11 @@ export function makeMemories(
   const all: WebAssembly.Memory[] = [];
   try {
     for (let i = 0; i <= count + 1; i++) all.push(reserveMemory(isSmall));
-  } catch {
+    if (MEMORIES_GROW && !leavesSpare(SPARE_BESIDE_DATA + (count + 2) * THREAD_BYTES))
+      throw new RangeError(NO_MORE_MEMORY);
+  } catch (error) {
+    if ((error as Error).message === NO_MORE_MEMORY)
+      throw new Error(`too little memory for ${count} shards: ${NO_MORE_MEMORY}`);
     const hint = RUNTIME === 'Bun' ? '. Bun allows a process about 60 GiB: close other servers' : '';
     throw new Error(
       `too little address space for ${count} shards: each reserves ${isSmall ? '128 MiB' : '4 GiB'}${hint}`,
@@ -85,6 +94,10 @@ export function makeMemories(
   if (acceptor.exports.initAcceptor(count, connections, READ_BYTES, bytes / PAGE, ...key) === 0) {
     throw new Error(`too little memory for ${clientCapacity(config.current)} clients`);
   }
+  acceptor.extendLow();
+  acceptor.follow(() => {
+    for (const { account } of shards) account?.use(acceptor.memory);
+  });
   writeTables(acceptor);
   applyToAcceptor(config, acceptor);
   for (const [i, shard] of shards.entries()) {

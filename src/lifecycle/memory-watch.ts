@@ -1,4 +1,5 @@
 /** Warnings about a full memory. Each function returns a check to call periodically. */
+import { NO_MORE_MEMORY } from '../base/system/growing-memory.js';
 import { databasesWithRules, formatMemory, shardCapacity } from '../config/index.js';
 import { PAGE } from '../engine/layout/memory.js';
 import type { ServerParts } from './wiring/index.js';
@@ -22,6 +23,18 @@ export function watchRefusals({ config, log, stats }: ServerParts): () => void {
         `${maxmemoryPolicy}${orOwn}. Further refusals are not logged`,
       { action: `${remedyForCache(maxmemoryPolicy)}raise the limit, or store less` },
     );
+  };
+}
+
+/** Explains in the server log why keys are evicted or writes refused when a memory could not grow. */
+export function watchGrowth({ acceptor, log, ports }: ServerParts): () => void {
+  let hasWarned = false;
+  return () => {
+    if (hasWarned || ![acceptor, ...ports].some(({ engine }) => engine.exports.refusedGrowths() !== 0)) return;
+    hasWarned = true;
+    log.warning(`Keys are evicted or writes refused whatever maxmemory says, because ${NO_MORE_MEMORY}`, {
+      action: 'raise that limit (ulimit -d, vm.overcommit_ratio, the paging file of Windows), or lower maxmemory',
+    });
   };
 }
 

@@ -10,8 +10,9 @@ import type { Address, Lifecycle, ShutdownOptions } from '../acceptor/lifecycle.
 import type { Replication } from '../acceptor/replication/replication.js';
 import type { Logger } from '../base/logger/index.js';
 import { RUNTIME } from '../base/system/runtime.js';
-import { hasLog, type LiveConfig } from '../config/index.js';
+import { evictsAllKeys, hasLog, type LiveConfig } from '../config/index.js';
 import { thisMachine } from '../config/machine/machine.js';
+import { plainPortOf } from '../config/plain-ports.js';
 import type { MemcachedCommands } from '../coordinator/handlers/memcached/commands.js';
 import { loadSplitting } from '../coordinator/transactions/multi/splitting.js';
 import type { HttpService } from '../http/index.js';
@@ -23,7 +24,8 @@ import { ServerClock } from './clock.js';
 import { DiskCache } from './disk-cache.js';
 import { type Durability, guestOrigin, type LogOrigin } from './durability/durability.js';
 import { LogSwitch } from './durability/log-switch.js';
-import { StoredData } from './durability/stored-data.js';
+import { refuseOpenPeerPort } from './durability/peer-secrets.js';
+import { refuseUnsavable, StoredData } from './durability/stored-data.js';
 import { chooseLanes } from './lanes.js';
 import { linger } from './linger.js';
 import { Listeners } from './listeners.js';
@@ -89,7 +91,7 @@ export class Server {
   #http: HttpService | undefined;
   readonly #diskCache: DiskCache | undefined;
   readonly #logSwitch: LogSwitch;
-  readonly #unwatchBudget: () => void;
+  #unwatchBudget = (): void => {};
   readonly #spareMemory: SpareMemory;
   readonly #snapshots: Snapshots;
   readonly #storedData: StoredData;
@@ -125,6 +127,8 @@ export class Server {
     let began = performance.now();
     let { durability } = this.#logSwitch;
     const loads = !hasLog(config.current) && this.#snapshots.hasSaved;
+    if (loads) this.#snapshots.keepSaving();
+    if (config.current.save.length !== 0) refuseUnsavable(config.current);
     if (loads) {
       this.parts.gate.set({ isLoading: true });
       if (this.#snapshots.savedBytes <= SHORT_FILE_BYTES) this.parts.pause.start('all', SHORT_FILE_MS);
@@ -172,6 +176,7 @@ export class Server {
   async #takePlace(placement: Placement): Promise<Durability> {
     const origin = await placement.find(this.parts);
     if (this.isStopping) throw new Error('the server was stopped before it had a place');
+    refuseOpenPeerPort(this.parts);
     const durability = this.#openLog(origin, placement);
     durability.announce();
     await durability.ready(true);
@@ -239,8 +244,9 @@ export class Server {
   private constructor(options: ServerOptions) {
     this.#options = options;
     const { config, log } = options;
-    this.#storedData = new StoredData(config.current);
     const module = compileEngine(options.checked);
+    this.#storedData = new StoredData(config.current, module);
+    if (options.isFresh !== true) this.#storedData.refuseOldData(config.isChosen('appendonly'));
     const key = hashKey(config.current.hashSeed);
     const isSmall = RUNTIME === 'Bun' && options.hasNoPort === true && Server.#open >= BUN_FULL_SERVERS;
     const memories = makeMemories(module, config, key, Date.now(), { isSmall });
@@ -265,6 +271,7 @@ export class Server {
           : this.#logSwitch.durability !== undefined,
       logControl: () => this.#logSwitch,
     });
+    refuseOpenPeerPort(parts);
     const { acceptor, ports, gate } = parts;
     this.parts = parts;
     acceptor.time = elapsed();
@@ -278,6 +285,7 @@ export class Server {
       deferral: options.deferral,
       isReplica: () => this.durability !== undefined,
       giveUp: (reason) => void this.#endBySelf(1, this.durability?.explain(reason) ?? reason),
+      onLoss: (shard) => this.#onShardLost(shard),
     });
     this.#pool = pool;
     if (thisMachine().cores > 1) chooseLanes(parts, pool);
@@ -320,7 +328,10 @@ export class Server {
         this.#http?.stopAccepting();
       },
     });
-    this.#unwatchBudget = watchBudget(engine.memory, (shard) => ports[shard]?.wake());
+    engine.follow(() => {
+      this.#unwatchBudget();
+      this.#unwatchBudget = watchBudget(engine.memory, (shard) => ports[shard]?.wake());
+    });
     this.#maintenance = new Maintenance({
       server: parts,
       clock: this.clock,
@@ -390,8 +401,8 @@ export class Server {
 
   /** The HTTP code is imported only if it is enabled, to keep startup fast. */
   async #startHttp(): Promise<void> {
-    const { httpPort, httpTlsPort, upstashPort } = this.#options.config.current;
-    if (httpPort === 0 && httpTlsPort === 0 && upstashPort === 0) return;
+    const { current } = this.#options.config;
+    if (plainPortOf(current, 'httpPort') === 0 && current.httpTlsPort === 0 && current.upstashPort === 0) return;
     const { startHttp } = await import('../http/index.js');
     this.#http = await startHttp(this.parts);
   }
@@ -410,6 +421,20 @@ export class Server {
   checkTimeouts(): void {
     this.parts.blocked.checkTimeouts();
     this.#memcached.parts.flusher.checkTimeout();
+  }
+
+  /** A cache goes on, since the lost keys are mere misses. A store must neither serve nor save the rest of its data. */
+  #onShardLost(shard: number): void {
+    const { config, log, gate } = this.parts;
+    if (evictsAllKeys(config.current)) {
+      log.notice('the shard failed in the middle of a change: it has been emptied', { shard });
+      return;
+    }
+    gate.set({ isLoading: true });
+    this.#snapshots.isDataLost = true;
+    const reason = `shard ${shard} has failed in the middle of a change, and lost its keys. The saved file stays as it is`;
+    // The supervisor first answers the shard's requests.
+    queueMicrotask(() => void this.#endBySelf(1, reason, { isForced: true, saves: false }));
   }
 
   /** Stops the server and calls `onEnd`. Resolves only if startup fails, or a failed save keeps the server running. */
@@ -488,6 +513,7 @@ export class Server {
     const holders = this.parts.routing.locks?.stop(shutdownTimeout * LOCKS_GRACE_MS);
     if (holders !== undefined) await holders;
     this.#stillServes = false;
+    if (this.#hasStarted) this.#snapshots.keepOwnCopy();
     const { save } = this.#options.config.current;
     const leftMs = Math.max(shutdownTimeout * 1000 - (performance.now() - began), 0);
     executor.long.stop(shutdownTimeout * SCRIPT_GRACE_MS);
@@ -503,6 +529,7 @@ export class Server {
       log.warning(`Error trying to save the DB, can't exit: ${problem}. SHUTDOWN NOSAVE ends without the data`);
       return problem;
     }
+    if (this.durability !== undefined) this.#snapshots.markIfCurrent();
     Server.#open--;
     this.#maintenance.stop();
     this.#options.placement?.close();

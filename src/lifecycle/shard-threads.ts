@@ -14,7 +14,7 @@ export interface Deferral {
   readonly withLog: boolean;
 }
 
-export interface ShardThreadsOptions extends Pick<SupervisorOptions, 'isReplica' | 'giveUp'> {
+export interface ShardThreadsOptions extends Pick<SupervisorOptions, 'isReplica' | 'giveUp' | 'onLoss'> {
   readonly server: ServerParts;
   readonly module: WebAssembly.Module;
   readonly memories: Memories;
@@ -27,10 +27,10 @@ export interface ShardThreads {
 }
 
 export function startShardThreads(options: ShardThreadsOptions): ShardThreads {
-  const { server, module, memories, deferral, isReplica, giveUp } = options;
+  const { server, module, memories, deferral, isReplica, giveUp, onLoss } = options;
   const { config, log, now, elapsed, dispatcher, internal, acceptor, ports, blocking, indexes } = server;
   const supervisor = new Supervisor({
-    ...{ log, dispatcher, internal, isReplica, giveUp },
+    ...{ log, dispatcher, internal, isReplica, giveUp, onLoss },
     connections: () => acceptor.connections,
     // The log's genesis may have replaced the initial hash key.
     empty: (shard) => {

@@ -1,6 +1,7 @@
 /**
- * Returns unused shard memory to the operating system. A WebAssembly memory cannot shrink, so the pages in use are
- * copied to the same addresses in a new memory, and the old one is garbage-collected.
+ * Returns unused memory to the operating system. A WebAssembly memory cannot shrink, so the pages in use are copied to
+ * the same addresses in a new memory, and the old one is garbage-collected. request-memories.ts does that for the
+ * memories that are no shard's. A shard moves in three steps:
  *
  *   1  the shard's task stops once it is idle; new requests wait in the ring
  *   2  heap pages in use are copied in slices; no thread runs the engine meanwhile
@@ -14,17 +15,18 @@ import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Lifecycle } from '../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
-import type { ClusterParts } from '../coordinator/topology/parts.js';
-import type { UnitParts } from '../coordinator/transactions/parts.js';
+import type { LoggedUnitParts } from '../coordinator/transactions/logged/logged-units.js';
 import { CONTROL, HEAP, PAGE, REQUESTS } from '../engine/layout/memory.js';
 import { isEmpty, type RingMemory } from '../rings/ring.js';
 import { commitRing, replyRing, requestRing } from '../rings/shard-rings.js';
 import type { ShardPool } from '../shards/pool.js';
 import { collectGarbage } from '../shards/wasm/collect-garbage.js';
 import { copyBytes } from '../shards/wasm/copy.js';
-import { Engine, reserveMemory } from '../shards/wasm/engine.js';
-import { heapRanges } from '../shards/wasm/heap-ranges.js';
+import { Engine } from '../shards/wasm/engine.js';
+import { reserveMemory } from '../shards/wasm/memory.js';
+import { growForCopy, heapRanges } from '../shards/wasm/move.js';
 import type { ServerClock } from './clock.js';
+import { RequestMemories, type RequestMemoriesOptions } from './request-memories.js';
 import type { Snapshots } from './snapshot/snapshots.js';
 
 /** A move must free at least this much. */
@@ -48,12 +50,13 @@ const SLICE_BYTES = 256 * 1024;
 
 export interface SpareMemoryOptions {
   readonly server: Pick<
-    Environment & Lifecycle & RequestParts & SchedulingParts & ClusterParts & UnitParts,
-    'config' | 'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed' | 'dispatcher' | 'executor'
-  >;
+    Environment & Lifecycle & RequestParts & SchedulingParts & LoggedUnitParts,
+    'config' | 'log' | 'gate' | 'isStopping' | 'elapsed' | 'dispatcher' | 'loggedUnits'
+  > &
+    RequestMemoriesOptions['server'];
   readonly module: WebAssembly.Module;
   readonly pool: ShardPool;
-  /** The server's shared list (`Memories.all`). The shards' entries are replaced in place. */
+  /** The server's shared list (`Memories.all`). Its entries are replaced in place. */
   readonly memories: WebAssembly.Memory[];
   readonly clock: ServerClock;
   readonly snapshots: Snapshots;
@@ -61,10 +64,11 @@ export interface SpareMemoryOptions {
 
 export class SpareMemory {
   readonly #options: SpareMemoryOptions;
+  readonly #requestMemories: RequestMemories;
   #underWay: Promise<void> | undefined;
   #holds = 0;
-  /** Replaced memories. Replies that are being sent may refer to them for a while. */
-  #oldMemories: WeakRef<WebAssembly.Memory>[] = [];
+  /** The buffers of replaced memories. Replies that are being sent may refer to them for a while. */
+  #oldMemories: WeakRef<SharedArrayBuffer>[] = [];
   #collectAt = 0;
   #pauseMs = 0;
   /** No urgent move starts before this time, because the last one failed. */
@@ -74,6 +78,7 @@ export class SpareMemory {
 
   constructor(options: SpareMemoryOptions) {
     this.#options = options;
+    this.#requestMemories = new RequestMemories(options);
   }
 
   /** Call periodically. */
@@ -82,14 +87,15 @@ export class SpareMemory {
     if (this.#oldMemories.length !== 0 && elapsed() >= this.#collectAt) this.#collectOld();
     const isUrgent = elapsed() >= this.#retryAt && ports.some((port) => this.#causesExcess(port));
     if (isUrgent && this.#isPossible) void this.#begin(0);
-    if (ports.some((port) => isWorthMoving(port, AUTO_MAX_PAGES))) this.#spareSince ??= elapsed();
+    const hasSpare = ports.some((port) => isWorthMoving(port, AUTO_MAX_PAGES)) || this.#requestMemories.hasSpare;
+    if (hasSpare) this.#spareSince ??= elapsed();
     else this.#spareSince = undefined;
     if (this.#spareSince === undefined || elapsed() - this.#spareSince < MIN_SPARE_MS || !this.#isPossible) return;
     this.#spareSince = undefined;
     void this.#begin(AUTO_MAX_PAGES);
   }
 
-  /** Moves every shard that is worth moving now, however large it is. */
+  /** Moves every memory that is worth moving now, however large a shard is. */
   async purge(): Promise<void> {
     await this.#underWay;
     // Wait for pending snapshots, which read the current memories.
@@ -135,22 +141,28 @@ export class SpareMemory {
     const resident = () => server.ports.reduce((total, { residentPages }) => total + residentPages, 0) * PAGE;
     const before = resident();
     let shards = 0;
+    let requestBytes = 0;
     try {
+      await this.#requestMemories.move(({ memory, bytes }) => {
+        this.#oldMemories.push(new WeakRef(memory.buffer));
+        requestBytes += bytes;
+      });
       for (const port of server.ports) {
         if ((isWorthMoving(port, most) || this.#causesExcess(port)) && (await this.#move(port))) shards++;
       }
     } catch (error) {
-      // There is no address space for another memory.
+      // The system has no room for another memory.
       if (!(error instanceof RangeError)) throw error;
       this.#retryAt = server.elapsed() + MIN_SPARE_MS;
       server.log.verbose('no memory could be given back', { error: error.message });
     }
-    if (shards === 0) return;
+    if (shards === 0 && requestBytes === 0) return;
     await snapshots.forgetMemories();
+    server.loggedUnits.trim();
     collectGarbage();
     this.#pauseMs = COLLECT_RETRY_MS;
     this.#collectAt = server.elapsed() + COLLECT_RETRY_MS;
-    server.log.notice('memory was given back', { shards, bytes: before - resident() });
+    server.log.notice('memory was given back', { shards, bytes: before - resident() + requestBytes });
   }
 
   #collectOld(): void {
@@ -174,6 +186,28 @@ export class SpareMemory {
     }
     while (port.isLongLocked) await server.dispatcher.longLocks.whenFree([port]);
     port.lock.seize();
+    try {
+      growForCopy(engine, memory);
+      await this.#copyHeap(engine, memory);
+      port.publish();
+      const to = new Uint8Array(memory.buffer);
+      copyBytes(to, CONTROL, engine.bytes, CONTROL, REQUESTS - CONTROL);
+      for (const ring of [requestRing, replyRing, commitRing]) copyRing(ring(engine.words), to, engine.bytes);
+      memories[shard + 1] = memory;
+      clock.replace(shard + 1, memory);
+      this.#oldMemories.push(new WeakRef(engine.memory.buffer));
+      port.moveTo(memory);
+      server.executor.threads.retire();
+    } finally {
+      log?.shardMoved(shard, engine.memory);
+      pool.start(shard, true);
+      port.lock.release();
+      port.wake();
+    }
+    return true;
+  }
+
+  async #copyHeap(engine: Engine, memory: WebAssembly.Memory): Promise<void> {
     const from = engine.bytes;
     const { bytes: to, exports: moved } = new Engine(this.#options.module, memory);
     const copy = async (start: number, end: number) => {
@@ -190,19 +224,6 @@ export class SpareMemory {
       if (start >= HEAP) moved.touchPages(start / PAGE, (end - start) / PAGE);
       await copy(start, end);
     }
-    port.publish();
-    copyBytes(to, CONTROL, from, CONTROL, REQUESTS - CONTROL);
-    for (const ring of [requestRing, replyRing, commitRing]) copyRing(ring(engine.words), to, from);
-    memories[shard + 1] = memory;
-    clock.replace(shard + 1, memory);
-    this.#oldMemories.push(new WeakRef(engine.memory));
-    port.moveTo(memory);
-    server.executor.threads.retire();
-    log?.shardMoved(shard, memory);
-    pool.start(shard, true);
-    port.lock.release();
-    port.wake();
-    return true;
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * Restarts failed shards. A shard's memory outlives its thread: finished replies are delivered, the request in progress
  * gets an error, and a new thread takes over. Only a thread that died in the middle of a write leaves data that cannot
- * be trusted. That shard is emptied.
+ * be trusted. That shard is emptied, which only a cache survives.
  */
 
 import type { Connection } from '../acceptor/connection/connection.js';
@@ -22,6 +22,8 @@ export interface SupervisorOptions {
   readonly isReplica: () => boolean;
   /** Reinitializes a shard's memory. */
   readonly empty: (shard: number) => void;
+  /** Called before a shard is emptied. */
+  readonly onLoss: (shard: number) => void;
   /** Starts a shard's thread. */
   readonly start: (shard: number) => void;
   /** Restarts of one shard within a minute before the server gives up. */
@@ -118,10 +120,7 @@ export class Supervisor {
 
   #empty({ shard, engine }: ShardPort): void {
     this.emptied++;
-    this.#options.log.warning('the shard failed in the middle of a change: it has been emptied', {
-      shard,
-      action: 'write its keys again; with --appendonly yes they survive such a failure',
-    });
+    this.#options.onLoss(shard);
     loseSnapshot(engine.words, engine.exports.snapshotNumber());
     this.#options.empty(shard);
   }

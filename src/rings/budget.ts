@@ -71,13 +71,18 @@ export function watchBudget(acceptor: WebAssembly.Memory, wake: (shard: number) 
 
 /** One shard's access to the ledger. `usedAt` and `now` are seconds modulo 2^32. */
 export class BudgetAccount {
-  readonly #words: Int32Array;
   readonly #shard: number;
-  readonly #bell: Doorbell;
+  #words!: Int32Array;
+  #bell!: Doorbell;
 
   constructor(acceptor: WebAssembly.Memory, shard: number) {
-    this.#words = ledgerIn(acceptor);
     this.#shard = shard;
+    this.use(acceptor);
+  }
+
+  /** Attaches to the acceptor's memory. After a move, the new memory has the ledger of the old one. */
+  use(acceptor: WebAssembly.Memory): void {
+    this.#words = ledgerIn(acceptor);
     this.#bell = new Doorbell(this.#words, BELL * 4);
   }
 

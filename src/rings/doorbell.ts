@@ -8,13 +8,18 @@ const AWAKE = 0;
 const ASLEEP = 1;
 
 export class Doorbell {
-  readonly #words: Int32Array;
+  #words: Int32Array;
   readonly #index: number;
 
   /** `offset` is the byte offset of the doorbell's word. */
   constructor(words: Int32Array, offset: number) {
     this.#words = words;
     this.#index = offset >> 2;
+  }
+
+  /** Switches to the same word of another memory. */
+  moveTo(words: Int32Array): void {
+    this.#words = words;
   }
 
   /** Announces that this thread will sleep. It must check for work once more before it does. */

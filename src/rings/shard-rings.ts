@@ -7,7 +7,6 @@ import {
   NEXT_EXPIRY,
   NOTE_CLASSES,
   ORDER,
-  RANKS_BY_BM25,
   REPLIES_HEAD,
   REPLIES_TAIL,
   REQUESTS_HEAD,
@@ -73,10 +72,6 @@ export function orderFlag(words: Int32Array): Flag {
 
 export function roomWantedFlag(words: Int32Array): Flag {
   return new Flag(words, CONTROL + SPACE_WANTED);
-}
-
-export function bm25Flag(words: Int32Array): Flag {
-  return new Flag(words, CONTROL + RANKS_BY_BM25);
 }
 
 export function noteClasses(words: Int32Array): Flag {

@@ -22,7 +22,7 @@ const BACK = MOVED + 3;
 export class SharedClock {
   /** Each memory has a copy of the clock's words, for its thread and its engine. */
   readonly #copies: Float64Array[];
-  readonly #words: Float64Array;
+  #words: Float64Array;
   /** Called before this thread reads the frozen clock, so that it can follow another. */
   beforeFrozenRead: (() => void) | undefined;
 
@@ -31,9 +31,12 @@ export class SharedClock {
     this.#words = this.#copies[0] as Float64Array;
   }
 
-  /** Replaces a memory. The new one must already contain the clock's words. */
+  /** Replaces a memory. The new one must already contain the clock's words, but for what `set` has changed since. */
   replace(number: number, memory: WebAssembly.Memory): void {
-    this.#copies[number] = clockWordsOf(memory);
+    const copy = clockWordsOf(memory);
+    for (const word of [OFFSET, AHEAD]) copy[word] = this.#words[word] as number;
+    this.#copies[number] = copy;
+    this.#words = this.#copies[0] as Float64Array;
   }
 
   /** Monotonic fractional milliseconds that advance and freeze with `now`, for waits for keys and delayed flushes. */

@@ -119,10 +119,10 @@ export class SnapshotReceiver {
   #taken = 0;
   #chunk = 0;
 
-  constructor(memory: WebAssembly.Memory, number: number) {
-    const words = new Int32Array(memory.buffer);
+  /** The views must cover the shard's whole memory, also when that grows. */
+  constructor({ words, unsigned }: { readonly words: Int32Array; readonly unsigned: Uint32Array }, number: number) {
     this.#queue = new SnapshotQueue(words);
-    this.#unsigned = new Uint32Array(memory.buffer);
+    this.#unsigned = unsigned;
     this.#bell = new Doorbell(words, DOORBELL);
     this.#number = number;
   }

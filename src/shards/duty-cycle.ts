@@ -46,6 +46,7 @@ import { NoteSender } from './note-sender.js';
 import { ShardWalker } from './shard-walker.js';
 import type { Engine } from './wasm/engine.js';
 import { Loader } from './wasm/loader.js';
+import { fixedWords } from './wasm/memory.js';
 import { Meter } from './wasm/meter.js';
 
 /** Reply area per engine call: enough to fill a socket buffer, but only a small part of the ring. */
@@ -118,14 +119,14 @@ export class DutyCycle {
   constructor(engine: Engine, memories: readonly (WebAssembly.Memory | undefined)[], clock: Clock) {
     this.#engine = engine;
     this.#clock = clock;
-    const { words } = engine;
+    const { words } = engine.low;
     this.#requests = new RingConsumer(requestRing(words));
     this.#commits = new RingConsumer(commitRing(words));
     this.#commitsDone = commitsDone(words);
     this.#replies = new RingProducer(replyRing(words));
     this.#lock = new ShardLock(words, CONTROL);
     this.#bell = new Doorbell(words, DOORBELL);
-    this.#acceptorBell = new Doorbell(new Int32Array((memories[0] as WebAssembly.Memory).buffer), DOORBELL);
+    this.#acceptorBell = new Doorbell(fixedWords(memories[0] as WebAssembly.Memory), DOORBELL);
     this.#loader = new Loader(engine, memories);
     this.#walker = new ShardWalker(engine);
     this.#order = orderFlag(words);
@@ -211,7 +212,7 @@ export class DutyCycle {
 
   /** Answers a lock request. This ends a round, so that frequent lock rounds cannot starve the shard's own work. */
   #handOver(): void {
-    const { bytes, unsigned } = this.#engine;
+    const { bytes, unsigned } = this.#engine.low;
     const batch = this.#lockRequest;
     this.#lockRequest = 0;
     const record = this.#isReplyRingFull ? -1 : this.#replies.claim(REPLY_HEADER);
@@ -322,7 +323,7 @@ export class DutyCycle {
 
   /** Starts fetching a remote batch, or notes a lock request. Returns the bytes of the ring that are consumed. */
   #takeRemote(batch: number): number {
-    const { unsigned } = this.#engine;
+    const { unsigned } = this.#engine.low;
     if (isLockRequest(unsigned, batch)) this.#lockRequest = batch;
     else if (this.#loader.begin(batch)) return unsigned[(batch + BATCH_SIZE) >> 2] as number;
     return 0;
@@ -330,13 +331,13 @@ export class DutyCycle {
 
   /** Whether this batch is from the log and must wait for an earlier, suspended one. */
   #waitsForLog(batch: number): boolean {
-    const { bytes, exports } = this.#engine;
-    const flags = bytes[batch + BATCH_FLAGS] as number;
+    const { low, exports } = this.#engine;
+    const flags = low.bytes[batch + BATCH_FLAGS] as number;
     return (flags & (BATCH_LOGGED | BATCH_FORCE)) === BATCH_LOGGED && exports.suspendedLogged() !== 0;
   }
 
   #isRemote(batch: number): boolean {
-    return ((this.#engine.bytes[batch + BATCH_FLAGS] as number) & BATCH_REMOTE) !== 0;
+    return ((this.#engine.low.bytes[batch + BATCH_FLAGS] as number) & BATCH_REMOTE) !== 0;
   }
 
   /** Reports a finished job to the slow log. If several finish in one round, only the last is considered. */

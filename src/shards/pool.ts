@@ -4,6 +4,8 @@
  */
 
 import { Piscina } from 'piscina';
+import { THREAD_LIMITS } from '../base/system/thread-limits.js';
+import { within } from '../base/system/within.js';
 import { TimeShare } from '../base/time-share.js';
 import { ORDER_NONE, ORDER_STOP } from '../engine/layout/control.js';
 import { Doorbell } from '../rings/doorbell.js';
@@ -102,7 +104,7 @@ export class ShardPool {
       // Unused, and loading its histograms would slow startup.
       recordTiming: false,
       // A shard's thread hardly allocates, and would never give back what V8 adds while it loads its code.
-      resourceLimits: { maxYoungGenerationSizeMb: 1 },
+      resourceLimits: { ...THREAD_LIMITS, maxYoungGenerationSizeMb: 1 },
     });
     // Piscina replaces an idle thread that dies. A busy thread's death rejects its task.
     piscina.on('error', () => {});
@@ -190,12 +192,7 @@ export class ShardPool {
   async stop(): Promise<void> {
     this.#stopping = true;
     for (let shard = 0; shard < this.#running.length; shard++) this.#requestStop(shard);
-    let timer: NodeJS.Timeout | undefined;
-    const late = new Promise((resolve) => {
-      timer = setTimeout(resolve, STOP_MS);
-    });
-    await Promise.race([Promise.all([...this.#running, this.#starting]), late]);
-    clearTimeout(timer);
+    await within(STOP_MS, Promise.all([...this.#running, this.#starting]), { ref: true });
     this.#hasStopped = true;
     await this.#piscina?.destroy();
   }

@@ -12,7 +12,7 @@ export class ShardWalker {
 
   constructor(engine: Engine) {
     this.#engine = engine;
-    this.#sender = new SnapshotSender(engine.words);
+    this.#sender = new SnapshotSender(engine.low.words);
   }
 
   /** Whether a snapshot is in progress or needs cleaning up. */

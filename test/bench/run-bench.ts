@@ -3,11 +3,10 @@ import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import type { JsonReport } from '../../bench/support/report.js';
 import { portRange } from '../support/free-port.js';
 
-const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const ROOT = join(import.meta.dirname, '../../');
 /** The machine may be busy with other tests. */
 export const LIMIT_MS = 300_000;
 

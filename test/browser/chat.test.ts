@@ -101,6 +101,36 @@ describeBrowser('the chat room', () => {
     expect([await page.inputValue('#name'), await page.inputValue('#room')]).toEqual(['Ada', 'lobby']);
   });
 
+  it('delivers or marks each of many quick messages', async () => {
+    await start();
+    const { page } = await enter('Ada');
+    const texts = Array.from({ length: 12 }, (_, i) => `quick ${i}`);
+    // In one task, so that the limit is reached on a slow machine too.
+    await page.evaluate(`for (const text of ${JSON.stringify(texts)}) {
+      document.querySelector('#text').value += text;
+      document.querySelector('#say').requestSubmit();
+    }`);
+    const shown = () => page.locator('.message p, #unsent .failed p').allTextContents();
+    await expect.poll(async () => (await shown()).sort()).toEqual(texts.toSorted());
+    expect(await page.innerText('#unsent')).toContain('Not sent: not so fast');
+    expect(await page.inputValue('#text')).toBe('');
+    expect(await auditPage(page, (form) => takePicture(page, `chat-unsent-${form}`))).toEqual([]);
+  });
+
+  it('marks a message while the link is dead, until the server confirms it', async () => {
+    await start();
+    const { page } = await enter('Ada');
+    await page.evaluate(`const { send } = WebSocket.prototype;
+      const held = [];
+      WebSocket.prototype.send = function (text) { held.push(() => send.call(this, text)); };
+      window.revive = () => held.forEach((one) => one());`);
+    await say(page, 'into the void');
+    await page.locator('#unsent .failed', { hasText: /into the void\s*Not confirmed/ }).waitFor();
+    await page.evaluate('revive()');
+    await message(page, 'into the void').waitFor();
+    await page.locator('#unsent li').waitFor({ state: 'detached' });
+  });
+
   it('asks for the password once and connects with a ticket', async () => {
     await start({ requirepass: 'secret' });
     const httpCredentials = { username: 'default', password: 'secret' };

@@ -301,6 +301,7 @@ describeBrowser('dashboard', () => {
   });
 
   it('creates, shows and edits a JSON document, and describes a large one', async () => {
+    ignore(/status of 400/);
     const { server, url } = await start({ httpWrites: true });
     const client = server.client();
     await client.jsonSet(

@@ -63,6 +63,22 @@ describeBrowser('the docs page', () => {
     expect(await auditPage(page, inEachForm)).toEqual([]);
   });
 
+  it('writes the very key that was typed', async () => {
+    const put = await open(await visit(), 'put /v1/keys/{key}');
+    const client = http().server.client();
+    await client.call('FLUSHALL');
+    const keys = ['issue#42', 'App\\User', 'a/../b', './c', 'what?', 'tail ', 'a\tb'];
+    for (const key of keys) {
+      await put.getByLabel('Path').fill(`/v1/keys/${key}`);
+      await put.getByLabel('Path').press('Enter');
+      await expect.poll(() => client.call('EXISTS', key), { message: key }).toBe(1);
+    }
+    expect(await client.call('DBSIZE')).toBe(keys.length);
+    await put.getByLabel('Path').fill('/v1/keys/..');
+    await put.getByLabel('Path').press('Enter');
+    await put.locator('.status', { hasText: 'cannot address' }).waitFor();
+  });
+
   it('listens to a stream and a WebSocket until it is stopped, and asks before it changes the cluster', async () => {
     const page = await visit();
     const listeners = [await open(page, 'get /v1/channels/{channel}'), await open(page, 'get /v1/socket')];

@@ -1,7 +1,7 @@
 /** Hashes and sets in the dashboard's key browser. */
 import type { Client, EmbeddedServer } from 'ringshard';
 import { afterEach, expect, it } from 'vitest';
-import { describeBrowser, takePicture, useBrowser, type Visitor } from '../support/browser.js';
+import { clickTwice, describeBrowser, takePicture, useBrowser, type Visitor } from '../support/browser.js';
 import { startHttpServer } from '../support/http-server.js';
 
 describeBrowser('hashes and sets in the dashboard', () => {
@@ -64,7 +64,7 @@ describeBrowser('hashes and sets in the dashboard', () => {
     await save({ ttl: '' });
     expect(await client.httl('k', 'code')).toEqual([Infinity]);
     await open('name');
-    await page.dblclick('#element-remove');
+    await clickTwice(page, '#element-remove');
     await shows('#outcome').toBe('Removed.');
     expect(await client.hmget('k', 'name', 'code')).toEqual([null, '2']);
     await open('code');
@@ -83,7 +83,7 @@ describeBrowser('hashes and sets in the dashboard', () => {
     expect(await client.smembersBytes('k')).toEqual([Buffer.from([0xff])]);
     expect(await client.ttl('k')).toBeLessThanOrEqual(1_000_000);
     await open('\\xff');
-    await page.dblclick('#element-remove');
+    await clickTwice(page, '#element-remove');
     await shows('#keys').toBe('no keys');
     await page.click('#new-hash');
     await save({ key: 'h', name: 'f', value: 'v' });

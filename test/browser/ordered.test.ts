@@ -1,7 +1,7 @@
 /** Lists, sorted sets and streams in the dashboard's key browser. */
 import type { Client, EmbeddedServer } from 'ringshard';
 import { afterEach, expect, it } from 'vitest';
-import { describeBrowser, takePicture, useBrowser, type Visitor } from '../support/browser.js';
+import { clickTwice, describeBrowser, takePicture, useBrowser, type Visitor } from '../support/browser.js';
 import { startHttpServer } from '../support/http-server.js';
 
 describeBrowser('ordered types in the dashboard', () => {
@@ -33,7 +33,7 @@ describeBrowser('ordered types in the dashboard', () => {
     await shows('#outcome').toContain(outcome);
   }
   async function remove(): Promise<void> {
-    await page.dblclick('#item-remove');
+    await clickTwice(page, '#item-remove');
     await shows('#outcome').toBe('Removed.');
   }
   async function picture(name: string): Promise<void> {
@@ -41,27 +41,26 @@ describeBrowser('ordered types in the dashboard', () => {
     await takePicture(page, `dashboard-${name}`);
   }
 
-  it('edits the right element of a list that shifts or repeats', async () => {
+  it('edits the right element of a list that repeats, unless it has shifted', async () => {
     await start(380, (i) => client.rpush('k', i % 2 === 0 ? 'same' : `<b>${i}`));
     await open(2);
     await remove();
     await open(1);
     await picture('list');
-    await client.lpop('k');
     await save(['new']);
-    expect(await client.lrange('k', 0, 2)).toEqual(['new', '<b>3', 'same']);
+    expect(await client.lrange('k', 0, 2)).toEqual(['same', 'new', '<b>3']);
     await open(0);
     await client.lpop('k');
-    await save(['newer'], 'is gone');
+    await save(['newer'], 'has changed');
     await page.keyboard.press('Escape');
     await page.click('#element-add');
     await page.check('#item-0-hex');
     await save(['ff']);
-    await shows('#ordered-range').toBe('101 to 118 of 118');
+    await shows('#ordered-range').toBe('101 to 119 of 119');
     await page.selectOption('#ordered-order', 'Tail first');
-    await top().toBe('117\t\\xff');
+    await top().toBe('118\t\\xff');
     await go('-2');
-    await top().toBe('116\t<b>119');
+    await top().toBe('117\t<b>119');
   });
 
   it('ranks, finds and edits members, unless it is read-only', async () => {

@@ -107,5 +107,11 @@ describeBrowser('dashboard of a cluster', () => {
         'Paxos: database 15|needs no leader|1 of 2 acceptors reachable; a write needs 2|a (this one)|acceptor|b|leaving, unreachable|c|joining',
       ]);
     expect(await page.locator('#paxos').innerText()).toMatch(/Registers\s7[\s\S]*one round\s75 %/);
+
+    const partitioning = { ...CLUSTER, groups: CLUSTER.groups.slice(0, 1), moves: [] };
+    await page.route('**/dashboard/figures', (route) => route.fulfill({ json: { ...figures, cluster, partitioning } }));
+    await expect
+      .poll(async () => (await boxes('#owners > li')).map((text) => text.split('|')[0]))
+      .toEqual(['Group aaaaaaaa', 'Paxos: database 15']);
   });
 });

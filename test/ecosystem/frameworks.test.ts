@@ -1,4 +1,4 @@
-/** The examples of docs/guide/caching.md, and the adapters in NestJS and Keyv 6. Needs `npm run frameworks`. */
+/** The examples of docs/guide/caching.md, and the adapters in NestJS. Needs `npm run frameworks`. */
 import { execFile } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -35,8 +35,8 @@ describe.skipIf(!HAS_FRAMEWORKS)('in a project with the package', () => {
     expect(await node('spans.mjs')).toBe(/node spans\.mjs\n(.*?)```/s.exec(guide)?.[1]);
   });
 
-  it('stores for NestJS and Keyv 6', async () => {
-    cpSync(pathOf('test/fixtures/nest-and-keyv.cjs'), join(cwd, 'main.cjs'));
+  it('stores for NestJS', async () => {
+    cpSync(pathOf('test/fixtures/nest.cjs'), join(cwd, 'main.cjs'));
     expect(await node('main.cjs')).toBe('done\n');
   });
 });

@@ -62,18 +62,16 @@ describe.skipIf(!HAS_FRAMEWORKS)('examples/next', { timeout: NEXT_LIMIT_MS }, ()
     await site.stop();
   });
 
-  it("has Next.js's own cache without a URL", async () => {
+  it('serves nothing without a URL', async () => {
     const site = await app.start({});
-    await changePrice(site, 34);
-    await expectPrice(34, site);
-    expect(await cacheState(site)).toBe('HIT');
-    await expect.poll(() => site.output).toContain('REDIS_URL is not set');
+    expect(await site.read('/').catch(() => 'status 500')).toBe('status 500');
+    await expect.poll(() => site.output).toContain('set REDIS_URL');
     await site.stop();
   });
 
   it('needs no server in development', async () => {
     const site = await app.start(env(), 'dev');
-    expect([await site.read('/'), await changePrice(site, 35)]).toEqual(['34', '35']);
+    expect([await site.read('/'), await changePrice(site, 35)]).toEqual(['33', '35']);
     expect(site.output).not.toContain('ringshard/');
   });
 });

@@ -6,17 +6,27 @@ import { SEED } from '../support/seed.js';
 import { type Item, PLAIN, SHELL, Site, type SiteProcess, TAGGED } from './next-site.js';
 
 const JOURNAL = 'next:journal';
-/** The commands that the first release of the handlers sent. */
-const FIRST_RULES = '+get +set +unlink +cache.get +cache.set +cache.invalidate +cache.stale';
+/** The commands that the handlers need, of those that the manual lists. */
+const RULES = '+xadd +xrange +time +exists +unlink +cache.get +cache.set +cache.lease +cache.release +cache.invalidate';
 const KINDS = ['page', 'fetch', 'use'] as const;
 const itemOf = (kind: Item['kind'], ...tags: string[]): Item => ({ kind, key: `/${tags.length}${tags[0]}`, tags });
 const numbered = (count: number) => Array.from({ length: count }, (_, i) => `tag-${i}`);
 
 async function twoProcesses(rules?: string): Promise<[Site, SiteProcess, SiteProcess]> {
-  const site = await Site.open(rules);
+  return startTwo(await Site.open(rules));
+}
+
+async function startTwo(site: Site): Promise<[Site, SiteProcess, SiteProcess]> {
   const [a, b] = [site.start(), site.start()];
   await Promise.all([a.beat(), b.beat()]);
   return [site, a, b];
+}
+
+/** A journal that is older than a build has all revalidations of the build's pages. */
+async function twoProcessesAfterJournal(): Promise<[Site, SiteProcess, SiteProcess]> {
+  const site = await Site.open();
+  await site.call('XADD', JOURNAL, `${2 ** 52}-0`, 'nonce', JSON.stringify({ revalidations: [], time: 0 }));
+  return startTwo(site);
 }
 
 /** A value is the number of the step in which its load began. */
@@ -94,7 +104,7 @@ class Model {
 }
 
 describe.skipIf(!HAS_FRAMEWORKS)('the handlers of Next.js', () => {
-  it.each(['+@all', '+@all', '+@all', FIRST_RULES, FIRST_RULES].map((rules, i) => [SEED * 5 + i, rules] as const))(
+  it.each(['+@all', '+@all', '+@all', RULES, RULES].map((rules, i) => [SEED * 5 + i, rules] as const))(
     'serve nothing from before a revalidation, seed %i, with %s',
     async (seed, rules) => {
       const model = new Model(await Site.open(rules), new Random(seed));
@@ -107,20 +117,28 @@ describe.skipIf(!HAS_FRAMEWORKS)('the handlers of Next.js', () => {
     },
   );
 
-  it.each([FIRST_RULES, `+@read ${FIRST_RULES}`])(
-    'keep a short journal in a string for a user with %s',
-    async (rules) => {
-      const [site, a, b] = await twoProcesses(rules);
-      const items = KINDS.flatMap((kind) => [itemOf(kind, 'b'), itemOf(kind, 'c')]);
-      for (const item of items) await a.put(item, '1');
-      for (let i = 0; i < 40; i++) await Promise.all([a.revalidate([`a${i}`]), b.revalidate([`b${i}`])]);
-      await a.revalidate(['b', ...PLAIN.tags]);
-      const seen = await Promise.all([...items, PLAIN].map((item) => b.see(item)));
-      expect(seen).toEqual(['miss', '1', 'miss', '1', 'miss', '1', 'miss']);
-      expect(JSON.parse(await site.call('GET', JOURNAL))).toHaveLength(100);
-      expect(a.errors.filter((error) => !error.includes('does without it'))).toEqual([]);
-    },
-  );
+  it.each(['xrange', 'time'])('serve no entry, and say why, for a user without %s', async (command) => {
+    const [site, a] = await twoProcesses(`${RULES} +get +set`);
+    const item = itemOf('fetch', 'b');
+    await a.put(item, '1');
+    expect([await a.see(item), a.errors]).toEqual(['1', []]);
+    await site.call('ACL', 'SETUSER', 'app', `-${command}`);
+    expect(await a.see(item)).toBe('miss');
+    expect(a.errors.join()).toMatch(new RegExp(`NOPERM .*'${command}'`));
+  });
+
+  it.each(['read', 'revalidation'])('take a journal in a string for a lost one, at a %s', async (first) => {
+    const [site, a, b] = await twoProcesses(RULES);
+    const item = itemOf('fetch', 'b');
+    await a.put(item, '1');
+    const rows = await site.call('XRANGE', JOURNAL, '-', '+');
+    await site.call('SET', JOURNAL, JSON.stringify(rows));
+    if (first === 'revalidation') await a.revalidate(['other']);
+    expect([await b.see(item), await site.call('TYPE', JOURNAL)]).toEqual(['miss', 'stream']);
+    await a.beat();
+    await a.put(item, '2');
+    expect([await b.see(item), a.errors, b.errors]).toEqual(['2', [], []]);
+  });
 
   describe.each(KINDS)('with a %s entry', (kind) => {
     const item = itemOf(kind, 'b');
@@ -235,7 +253,7 @@ describe.skipIf(!HAS_FRAMEWORKS)('the handlers of Next.js', () => {
   });
 
   it("keep the build's pages through a restart of the server, but not after their successors", async () => {
-    const [site, a, b] = await twoProcesses();
+    const [site, a, b] = await twoProcessesAfterJournal();
     expect([await b.see(PLAIN), await b.see(TAGGED)]).toEqual(['0', '0']);
     await site.restartServer();
     expect([await b.see(PLAIN), await b.see(TAGGED)]).toEqual(['0', 'stale 0']);
@@ -244,10 +262,20 @@ describe.skipIf(!HAS_FRAMEWORKS)('the handlers of Next.js', () => {
     expect(await b.see(PLAIN)).toBe('miss');
   });
 
+  it("doubt the build's tagged pages if the journal is lost together with all who have read it", async () => {
+    const [site, a, b] = await twoProcessesAfterJournal();
+    await a.revalidate(['a']);
+    for (const process of [a, b]) process.stop();
+    await site.restartServer();
+    const later = site.start();
+    site.server.clock.advance('1s');
+    expect([await later.see(PLAIN), await later.see(TAGGED)]).toEqual(['0', 'stale 0']);
+  });
+
   it.each(['fetched', 'used-16.1', 'used-16.5', '_N_T_/tagged'])(
     "drop the build's shell with its data: %s",
     async (tag) => {
-      const [, a, b] = await twoProcesses();
+      const [, a, b] = await twoProcessesAfterJournal();
       await a.revalidate(PLAIN.tags);
       expect([await b.see(PLAIN), await b.see(TAGGED), await b.see(SHELL)]).toEqual(['miss', '0', '0']);
       await a.revalidate([tag]);

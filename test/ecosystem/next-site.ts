@@ -77,7 +77,13 @@ export class SiteProcess {
       return error === undefined ? site.callAsApplication(command, ...args) : Promise.reject(new Error(error));
     };
     this.#client = { call, status: 'ready' };
-    const options = { timeout: '1m', lease: 1, onError: (error: unknown) => this.errors.push(`${error}`), ...given };
+    const options = {
+      prefix: 'next:',
+      timeout: '1m',
+      lease: 1,
+      onError: (error: unknown) => this.errors.push(`${error}`),
+      ...given,
+    };
     const Handler = nextCacheHandler(this.#client, options);
     const context = {
       serverDistDir: writeBuild(code),

@@ -72,12 +72,16 @@ async function leaseCount(): Promise<number> {
   return Number(/cache\.lease:calls=(\d+)/.exec(info)?.[1] ?? 0);
 }
 
-function sameAnswers(): void {
+/** `renewed` are the prebuilt pages that are rendered again after their first request. */
+function sameAnswers(renewed: readonly string[] = []): void {
   it('serves what the build has rendered, also through middleware', async () => {
     expect([...(await both('/')), ...(await both('/rewritten'))]).toEqual(['one', 'one', 'one', 'one']);
     for (const path of ['/open/built', '/closed/closed', '/api/static', '/paged/listed']) {
       const { loads } = datumOf(path);
-      expect([path, ...(await both(path)), datumOf(path).loads]).toEqual([path, '0', '0', loads]);
+      expect([path, await b.read(path)]).toEqual([path, '0']);
+      const expected = renewed.includes(path) ? loads + 1 : loads;
+      await waitFor(() => datumOf(path).loads >= expected);
+      expect([path, ...(await both(path)), datumOf(path).loads]).toEqual([path, '0', '0', expected]);
     }
     for (const path of ['/closed/other', '/paged/absent', '/nothing'])
       expect(await both(path)).toEqual(['status 404', 'status 404']);
@@ -177,7 +181,8 @@ describe.skipIf(!HAS_FRAMEWORKS)('a Next.js application', { timeout: NEXT_LIMIT_
       [a, b] = await Promise.all([app.deploy(env), app.deploy(env)]);
     }, NEXT_LIMIT_MS);
 
-    sameAnswers();
+    // The journal is younger than the build, so pages with tags may have missed a revalidation.
+    sameAnswers(['/open/built', '/closed/closed', '/api/static']);
 
     it('revalidates a page with dynamicParams = false', async () => {
       change('closed');

@@ -303,7 +303,10 @@ describe.each(MODES)('with %j', (mode) => {
     const range = 'LRANGE {k}list 0 -1\r\n';
     for (const before of ['', range]) {
       for (const after of ['GET {k}long\r\n', range, 'GET {k}short\r\n'.repeat(200)]) {
-        await ask(socket, 'GET k');
+        // A repeated invalidation of the previous write may arrive ahead of this reply.
+        text = '';
+        socket.write('GET k\r\n');
+        await waitFor(() => text.includes('old\r\n'));
         text = '';
         socket.write(`${before}SET k old GET\r\n${after}ECHO last\r\n`);
         await waitFor(() => text.includes('last'));

@@ -188,7 +188,12 @@ describe.each([{ dispatch: 'ring' }, { appendonly: 'yes' }] as Record<string, st
 const servers = useServers();
 
 it('waits through failures, reloads, a new memory and switches of the log, but not through a shutdown', async () => {
-  const server = await servers.start({ ...options(), shards: 1, maxmemory: '512mb' });
+  const server = await servers.start({
+    ...options(),
+    shards: 1,
+    maxmemory: '512mb',
+    'maxmemory-policy': 'allkeys-lru',
+  });
   const admin = await servers.open(server);
   const run = (line: string) => admin.callWith(line.split(' '));
   const info = (pattern: RegExp) => waitFor(async () => pattern.test(String(await run('INFO everything'))));

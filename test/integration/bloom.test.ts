@@ -142,7 +142,9 @@ it('goes from server to server by a file, SYNC, export, import, DUMP and the emb
   const snapshot = await server.snapshot();
   await client.call('BF.ADD', 'empty', 'later');
   await server.restore(snapshot);
-  for (const copy of [...copies, { client }]) {
+  // A crash right after the restore would leave this file.
+  const restarted = await start({ dir: newDirectory(readFileSync(fileIn(dir))) });
+  for (const copy of [...copies, restarted, { client }]) {
     expect(await digestOf(copy.client)).toBe(digest);
     await expectItems(copy.client, 'layers', 300);
   }

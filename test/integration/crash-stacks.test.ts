@@ -3,15 +3,12 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-// @ts-expect-error scripts are plain JavaScript
-import { programOf } from '../../scripts/ci/node-versions.mjs';
 import { request } from '../support/raw-client.js';
 import { type Options, runProgram } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
 
-const BREAK_THREAD = fileURLToPath(new URL('../support/break-thread.cjs', import.meta.url));
+const BREAK_THREAD = join(import.meta.dirname, '../support/break-thread.cjs');
 const servers = useServers();
 
 interface Crash {
@@ -20,10 +17,9 @@ interface Crash {
   readonly command: readonly string[];
   readonly options?: Options;
   readonly flags?: string;
-  readonly node?: string;
 }
 
-async function stackOf({ at, command, options, flags = '', node = process.execPath }: Crash): Promise<string> {
+async function stackOf({ at, command, options, flags = '' }: Crash): Promise<string> {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-crash-'));
   servers.later(() => rmSync(dir, { recursive: true, force: true }));
   const env = {
@@ -31,7 +27,7 @@ async function stackOf({ at, command, options, flags = '', node = process.execPa
     BREAK_FILE: join(dir, 'break'),
     BREAK_IN: at ?? '',
   };
-  const server = await servers.start({ dir, 'log-format': 'json', ...options }, { env, node });
+  const server = await servers.start({ dir, 'log-format': 'json', ...options }, { env });
   const client = await servers.open(server);
   await expect.poll(() => client.call('SET', 'key', 'value')).toBe('OK');
   if (at !== undefined) writeFileSync(env.BREAK_FILE, '');
@@ -56,12 +52,10 @@ it.for<Crash>([
   {
     at: 'thread-acceptor',
     command: SET,
-    options: { 'io-threads': 2, 'io-threads-min-clients': 0 },
-    node: programOf(26),
+    options: { 'io-threads': 2 },
   },
   { at: 'Maintenance', command: SET },
-])('a mistake in $at', async (crash, { skip }) => {
-  skip(!existsSync(crash.node ?? process.execPath), 'needs npm run nodes');
+])('a mistake in $at', async (crash) => {
   const stack = await stackOf(crash);
   expect(stack).toMatch(/^TypeError: broken on purpose\n/m);
   expect(stack).toContain(crash.at);

@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { folderOf } from '../support/load/folders.js';
 import { plain, type RawClient, request } from '../support/raw-client.js';
 import { ifThorough } from '../support/seed.js';
 import { useServer, useServers } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
 
 const KEYS = 1000;
+/** Only a cache goes on with an emptied shard. */
+const CACHE = { 'maxmemory-policy': 'allkeys-lru', 'restart-limit': 1000 };
 
 async function store(client: RawClient): Promise<void> {
   client.send(Buffer.concat(Array.from({ length: KEYS }, (_, i) => request('SET', `key${i}`, `value${i}`))));
@@ -30,7 +33,7 @@ describe.each([
   { shards: 4, dispatch: 'ring' },
   ...ifThorough({ shards: 1, dispatch: 'ring' }),
 ])('a shard that crashes ($shards shards, dispatch $dispatch)', (options) => {
-  const { server, open } = useServer({ ...options, 'restart-limit': 1000, maxmemory: '256mb' });
+  const { server, open } = useServer({ ...options, ...CACHE, maxmemory: '256mb' });
 
   it('keeps its keys when it throws between two commands', async () => {
     const client = await open();
@@ -164,7 +167,7 @@ describe.each([
 });
 
 describe('a shard that fails while locked by the acceptor', () => {
-  const { open } = useServer({ shards: 2, dispatch: 'direct', 'restart-limit': 1000 });
+  const { open } = useServer({ shards: 2, dispatch: 'direct', ...CACHE });
 
   it('keeps its keys when it throws between two commands', async () => {
     const client = await open();
@@ -197,7 +200,7 @@ describe('a shard that fails while locked by the acceptor', () => {
 });
 
 describe('an MGET over several shards', () => {
-  const { open } = useServer({ shards: 4, dispatch: 'ring', 'restart-limit': 1000 });
+  const { open } = useServer({ shards: 4, dispatch: 'ring', ...CACHE });
 
   it('gets a full reply or an error, possibly with a disconnect, when a shard dies', async () => {
     const admin = await open();
@@ -214,6 +217,28 @@ describe('an MGET over several shards', () => {
       expect(whole.length + failed.length).toBe(replies.length);
       if (failed.length === 0) expect(whole).toHaveLength(count);
     }
+  });
+});
+
+describe('a store whose shard fails in the middle of a change', () => {
+  const servers = useServers();
+
+  it.each([
+    [{ dispatch: 'ring' }, []],
+    [{ dispatch: 'direct', 'maxmemory-policy': 'volatile-lru' }, ['DIRECT']],
+    [{ dispatch: 'ring', 'maxmemory-policy': 'allkeys-lru', 'database-maxmemory-policy': '1 noeviction' }, []],
+  ])('calls no key missing, ends, and keeps its saved file: %j', async (own, how) => {
+    const options = { ...own, shards: 2, save: '3600 1', dir: folderOf({}) };
+    const server = await servers.start(options);
+    const client = await servers.open(server);
+    await store(client);
+    expect(await client.call('SAVE')).toBe('OK');
+    const reads = Array.from({ length: KEYS }, (_, i) => request('GET', `key${i}`));
+    client.send(Buffer.concat([request('DEBUG', 'SHARD', 0, 'TRAP', ...how), ...reads, ...reads]));
+    expect(await client.closed()).not.toContain(null);
+    expect(await server.exited).toBe(1);
+    expect(server.output).toContain('The saved file stays as it is');
+    expect(await (await servers.open(await servers.start(options))).call('DBSIZE')).toBe(KEYS);
   });
 });
 

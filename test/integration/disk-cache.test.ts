@@ -1,4 +1,5 @@
 /** The disk cache of one server, with its thread and a real file. */
+
 import { closeSync, existsSync, mkdtempSync, openSync, rmSync, statSync, truncateSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { diskCounts, noise } from '../support/disk-cache.js';
 import { freePort } from '../support/free-port.js';
 import { type RawClient, request } from '../support/raw-client.js';
 import { runTool } from '../support/saving-servers.js';
+import { ifThorough } from '../support/seed.js';
 import { type Options, runProgram } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
 import { TextClient } from '../support/text-client.js';
@@ -47,7 +49,7 @@ async function missesOf(client: RawClient, keys = KEYS): Promise<number> {
   return replies.filter((reply) => reply === null).length;
 }
 
-it.each([{ shards: 1 }, { shards: 2, 'debug-shard-threads': 'yes' }, { shards: 2, dispatch: 'ring' }])(
+it.each([{ shards: 1 }, { shards: 2, 'debug-shard-threads': 'yes' }, ...ifThorough({ shards: 2, dispatch: 'ring' })])(
   'keeps a burst of several times its memory, for all protocols (%o)',
   async (options) => {
     const [memcachedPort, httpPort] = [await freePort(), await freePort()];
@@ -85,12 +87,14 @@ it('has a file of a fixed size for its owner alone, which a start replaces and a
   expect([await second.server.exited, existsSync(second.file)]).toEqual([0, false]);
 });
 
-it('leaves cold keys out of a snapshot, and a backup says so', async () => {
+it('leaves cold keys out of a snapshot, and out of a backup only on request', async () => {
   const first = await start();
   await fill(first.client);
   const cold = (await counts(first.client)).keys as number;
-  const backup = await runTool('backup', `redis://127.0.0.1:${first.server.port}`, join(first.dir, 'backup'));
-  expect(backup).toMatch(/^0 .*warning: the keys in the disk cache are not in the backup/s);
+  const backUp = (...flags: string[]) =>
+    runTool('backup', `redis://127.0.0.1:${first.server.port}`, join(first.dir, 'backup'), ...flags);
+  expect(await backUp()).toMatch(/^1 .*keys in its disk cache.*--skip-cold/);
+  expect(await backUp('--skip-cold')).toMatch(/^0 backed up/);
   expect(await first.client.call('SAVE')).toBe('OK');
   await first.server.kill();
   const { client } = await start({ dir: first.dir, save: '3600 1', maxmemory: '32mb' });
@@ -145,7 +149,7 @@ describe('a bad disk costs cold keys, and nothing else', () => {
 
   it.each([
     ['hanging', /A write of the disk cache has taken longer/],
-    ['failing', /A write of the disk cache has failed.*EIO/],
+    ...ifThorough(['failing', /A write of the disk cache has failed.*EIO/]),
     ['full', /A write of the disk cache has failed.*ENOSPC/],
   ])('if it is %s', async (fault, warning) => {
     const { server, client } = await start();

@@ -1,10 +1,10 @@
-/** Relative file options resolve against `dir`, unless the file exists only in the working directory. */
+/** Relative file options resolve against `dir`. */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { makeAuthority } from '../support/certificates.js';
-import { ServerProcess } from '../support/server-process.js';
+import { runProgram, ServerProcess } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
 
@@ -40,4 +40,12 @@ it('resolves the log file, pid file, ACL file, certificates and keys against dir
   server.signal('SIGTERM');
   expect(await server.exited).toBe(0);
   expect(existsSync(join(dir, 'server.pid'))).toBe(false);
+});
+
+it.each(['--aclfile', '--include'])('names the file of %s that is only in the working directory', async (flag) => {
+  const dir = mkdtempSync(join(tmpdir(), 'ringshard-'));
+  servers.later(() => rmSync(dir, { recursive: true }));
+  const { code, output, errors } = await runProgram(['--port', 'any', '--dir', dir, flag, 'LICENSE']);
+  expect(code).not.toBe(0);
+  expect(output + errors).toContain(`${join(dir, 'LICENSE')} does not exist, but ${resolve('LICENSE')} does`);
 });

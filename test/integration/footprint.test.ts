@@ -3,13 +3,12 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { RawClient } from '../support/raw-client.js';
 import { type Options, startServer } from '../support/server-process.js';
 import { waitFor } from '../support/wait.js';
 
-const PROBE = fileURLToPath(new URL('../support/footprint-probe.cjs', import.meta.url));
+const PROBE = join(import.meta.dirname, '../support/footprint-probe.cjs');
 const KIB = 1024;
 
 /** See the probe. */

@@ -1,26 +1,24 @@
 /** What is particular to I/O threads. `npm run test:io-threads` runs the other tests through them. */
 
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-// @ts-expect-error scripts are plain JavaScript
-import { programOf } from '../../scripts/ci/node-versions.mjs';
 import { type Authority, makeAuthority, writeFiles } from '../support/certificates.js';
 import { freePort } from '../support/free-port.js';
 import { RawClient, request } from '../support/raw-client.js';
+import { BUN } from '../support/runtimes.js';
 import type { Options } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
 
-const [NEW, OLD]: [string, string] = [programOf(26), programOf(22)];
-const END_THREAD = fileURLToPath(new URL('../support/end-thread.cjs', import.meta.url));
+const END_THREAD = join(import.meta.dirname, '../support/end-thread.cjs');
 const MIB = 1024 ** 2;
 
 const servers = useServers();
-const start = (options: Options = {}, env = {}) =>
-  servers.start({ 'io-threads': 2, 'io-threads-min-clients': 0, ...options }, { node: NEW, env });
+const start = (options: Options = {}, env = {}) => servers.start({ 'io-threads': 2, ...options }, { env });
 
 /** The number of connections of each I/O thread. */
 async function shares(client: RawClient): Promise<number[]> {
@@ -39,36 +37,25 @@ async function openMany(server: Awaited<ReturnType<typeof start>>, count: number
   return clients;
 }
 
-it.runIf(existsSync(OLD))('says so once on a Node.js that has none, and serves', async () => {
-  const server = await servers.start({ 'io-threads': 4, 'io-threads-min-clients': 0 }, { node: OLD });
+it.runIf(BUN.isInstalled)('says so once on a runtime that has none, and serves', async () => {
+  const server = await servers.start({ 'io-threads': 4 }, { node: BUN.command });
   const client = await servers.open(server);
   expect(await shares(client)).toEqual([]);
   expect(server.output.match(/Going on without I\/O threads/g)).toHaveLength(1);
 });
 
-describe.runIf(existsSync(NEW))('I/O threads', () => {
-  it('get eight each and then even shares of the connections after the first two, whose places are refilled', async () => {
-    const server = await start({ 'io-threads': 4, 'io-threads-min-clients': 2 });
+describe('I/O threads', () => {
+  it('get eight each and then even shares of the connections, whose places are refilled', async () => {
+    const server = await start({ 'io-threads': 4 });
     const [first, second] = [await servers.open(server), await servers.open(server)];
-    expect(await shares(second)).toEqual([]);
-    await openMany(server, 9);
+    await openMany(server, 7);
     expect(await shares(first)).toEqual([8, 1]);
     await openMany(server, 21);
     expect(await shares(first)).toEqual([10, 10, 10]);
     second.close();
-    await expect.poll(() => first.call('INFO', 'clients')).toContain('connected_clients:31');
-    expect(await (await servers.open(server)).call('CLIENT', 'INFO')).toMatch(/ fd=\d+ /);
+    await expect.poll(() => shares(first)).toEqual([9, 10, 10]);
+    await openMany(server, 1);
     expect(await shares(first)).toEqual([10, 10, 10]);
-  });
-
-  it('get the next connections when io-threads-min-clients is lowered, and none when it is raised', async () => {
-    const server = await start({ 'io-threads-min-clients': 5 });
-    const first = await servers.open(server);
-    await first.call('CONFIG', 'SET', 'io-threads-min-clients', 1);
-    const second = await servers.open(server);
-    expect(await shares(second)).toEqual([1]);
-    await second.call('CONFIG', 'SET', 'io-threads-min-clients', 5);
-    expect(await shares(await servers.open(server))).toEqual([1]);
   });
 
   it.runIf(process.platform === 'linux')('leave the main thread no write to a socket', async () => {
@@ -86,8 +73,18 @@ describe.runIf(existsSync(NEW))('I/O threads', () => {
   it.runIf(process.platform === 'linux')(
     "share wake-ups among a crowd, whatever the main thread's own client sends",
     async () => {
-      const server = await start({ 'io-threads': 3, 'io-threads-min-clients': 1, 'io-threads-batch-us': 100_000 });
-      const kept = await servers.open(server);
+      const dir = mkdtempSync(join(tmpdir(), 'ringshard-threads-'));
+      servers.later(() => rmSync(dir, { recursive: true }));
+      const unixsocket = join(dir, 'socket');
+      const server = await start({
+        'io-threads': 3,
+        port: await freePort(),
+        unixsocket,
+        'io-threads-batch-us': 100_000,
+      });
+      // No I/O thread gets a Unix socket.
+      const kept = await RawClient.open(unixsocket);
+      servers.later(() => kept.close());
       const crowd = await openMany(server, 48);
       /** Each wake-up of a thread is one write, and so is each reply to the kept client. */
       const writesPerRequest = async () => {
@@ -178,10 +175,10 @@ describe.runIf(existsSync(NEW))('I/O threads', () => {
     });
     afterAll(() => rmSync(files.folder, { recursive: true }));
 
-    it("resume a session of the main thread or of each other's", async () => {
+    it("resume each other's sessions", async () => {
       const port = await freePort();
       const tls = { 'tls-cert-file': files.path('crt'), 'tls-key-file': files.path('key'), 'tls-auth-clients': 'no' };
-      await start({ ...tls, 'tls-port': port, 'io-threads': 3, 'io-threads-min-clients': 1 });
+      await start({ ...tls, 'tls-port': port, 'io-threads': 3 });
       const open = async (session?: Buffer) => {
         const client = await RawClient.openSecure({ port, ca: authority.cert, ...(session && { session }) });
         servers.later(() => client.close());
@@ -193,7 +190,7 @@ describe.runIf(existsSync(NEW))('I/O threads', () => {
         expect(await client.call('PING')).toBe('PONG');
         expect((client.socket as TLSSocket).isSessionReused()).toBe(true);
       }
-      expect(await shares(first)).toEqual([1, 1]);
+      expect(await shares(first)).toEqual([2, 1]);
     });
   });
 });

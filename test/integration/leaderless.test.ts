@@ -77,9 +77,6 @@ it('with a log, begins when it would hide no ordinary key', async () => {
   await logged.client().flushAll();
   const first = await client.lock('lock', { lease: '1h' });
   logged.clock.advance('2h');
-  expect([first?.token, (await client.lock('lock', { lease: '1h' }))?.token, await first?.renew()]).toEqual([
-    1,
-    2,
-    false,
-  ]);
+  const second = await client.lock('lock', { lease: '1h' });
+  expect([Number(second?.token) > Number(first?.token), await first?.renew()]).toEqual([true, false]);
 });

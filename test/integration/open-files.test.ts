@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { freePort } from '../support/free-port.js';
+import { folderOf } from '../support/load/folders.js';
 import { RawClient, request } from '../support/raw-client.js';
 import { useServers } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
@@ -51,4 +52,22 @@ it('reserves descriptors for the log and rejects excess clients', async () => {
   // Several segments.
   for (let i = 0; i < 50; i++) writer.send(request('SET', `key${i}`, VALUE));
   expect(new Set(await writer.replies(50))).toEqual(new Set(['OK']));
+});
+
+const limitedTo = (files: number) => ['sh', '-c', `ulimit -n ${files}; exec "$0" "$@"`, process.execPath];
+
+it('keeps descriptors for the threads that start later', async () => {
+  const server = await servers.start({ 'io-threads': 16, shards: 2, dir: folderOf({}) }, { node: limitedTo(300) });
+  const client = await servers.open(server);
+  const [, most] = (await client.call('CONFIG', 'GET', 'maxclients')) as [string, string];
+  for (let i = 1; i < Number(most); i++) expect(await (await servers.open(server)).call('PING')).toBe('PONG');
+  const library = "#!lua name=shop\nredis.register_function('one', function() return 1 end)";
+  expect(await client.call('FUNCTION', 'LOAD', library)).toBe('shop');
+  expect(await client.call('EVAL', 'for i = 1, 2e7 do end return 1', 0)).toBe(1);
+  expect(await client.call('SAVE')).toBe('OK');
+  expect(server.output).not.toContain('thread');
+});
+
+it('refuses to start if no descriptor is left for a client', async () => {
+  await expect(servers.start({}, { node: limitedTo(40) })).rejects.toThrow(/lets it open 40 files, and it needs \d+/);
 });

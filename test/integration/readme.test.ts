@@ -7,13 +7,12 @@ import { once } from 'node:events';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../support/free-port.js';
 import { isInstalled } from '../support/installed.js';
 import { waitFor } from '../support/wait.js';
 
-const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const ROOT = join(import.meta.dirname, '../../');
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
 const PAGES = ['README.md', 'docs/guide/start.md', 'docs/guide/load.md', 'docs/reference/forming-a-cluster.md']
   .map(read)
@@ -164,7 +163,7 @@ ${replay}`;
     const local = conf.replace(state, mkdtempSync(join(folder, 'state-')));
     writeFileSync(
       join(folder, 'ringshard.conf'),
-      local.replace('port 6379', `port ${port}`).replace('port 8080', `port ${httpPort}`),
+      `${local.replace('port 6379', `port ${port}`)}http-port ${httpPort}\n`,
     );
     const command = `exec ${/^ExecStart=(.*)/m.exec(unit)?.[1]}`
       .replace('/usr/local/bin/ringshard', 'node dist/main.js')

@@ -2,14 +2,13 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { runScript } from '../../dist/cli/run-script/main.js';
 import { library } from '../support/functions.js';
 import { useSavingServers } from '../support/saving-servers.js';
 import { useTls } from '../support/tls.js';
 
-const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+const MAIN = join(import.meta.dirname, '../../dist/main.js');
 const { start, newDirectory } = useSavingServers();
 const tls = useTls();
 

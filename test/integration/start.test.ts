@@ -1,11 +1,10 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { runProgram } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
-import { waitFor } from '../support/wait.js';
 
 const servers = useServers();
 
@@ -86,31 +85,51 @@ describe('start', () => {
     expect((await servers.start({ dir }, { args })).output).toContain('(noeviction)');
   });
 
-  it('warns a cache of the save points of its file, and then of the saved file that they have left', async () => {
+  it('as a cache neither saves nor loads a file, unless it is given save points', async () => {
     const dir = folder();
     const args = ['cache', join(dir, 'ringshard.conf')];
     writeFileSync(args[1] as string, '');
-    const first = await servers.start({ dir }, { args });
-    expect(first.output).toContain('# The configuration file turns on save points');
-    expect(await (await servers.open(first)).call('SAVE')).toBe('OK');
-    await first.kill();
-    writeFileSync(args[1] as string, 'save ""');
-    const { output } = await servers.start({ dir }, { args });
-    expect(output).toContain('dump.rdb is loaded at every start');
-    expect(output).not.toContain('save points');
+    const valueAfterStart = async (options = {}) => {
+      const server = await servers.start({ dir, ...options }, { args });
+      const client = await servers.open(server);
+      const value = await client.call('GET', 'a');
+      await client.call('SET', 'a', 'saved');
+      await client.call('SAVE');
+      await client.call('SET', 'a', 'later');
+      server.signal('SIGTERM');
+      await server.exited;
+      return value;
+    };
+    expect([await valueAfterStart(), await valueAfterStart(), await valueAfterStart({ save: '' })]).toEqual([
+      null,
+      null,
+      null,
+    ]);
+    expect([await valueAfterStart({ save: '60 1' }), await valueAfterStart({ save: '60 1' })]).toEqual([
+      'saved',
+      'later',
+    ]);
   });
 
-  it('warns when a client sets min-replicas-to-write, but not of other options without effect', async () => {
-    const server = await servers.start();
-    const client = await servers.open(server);
-    await client.call('CONFIG', 'SET', 'hz', 20, 'min-replicas-to-write', 0);
-    for (const count of [1, 2]) expect(await client.call('CONFIG', 'SET', 'min-slaves-to-write', count)).toBe('OK');
-    await client.call('DEBUG', 'LOG', 'done');
-    await waitFor(() => server.output.includes('DEBUG LOG'));
-    expect(server.output.match(/# .*/g)).toEqual([
-      expect.stringContaining('min-replicas-to-write has no effect'),
-      expect.stringContaining('DEBUG LOG'),
-    ]);
+  it('refuses a CONFIG SET that would have no effect, if that could matter', async () => {
+    const client = await servers.open(await servers.start());
+    expect(await client.call('CONFIG', 'SET', 'hz', 20, 'min-replicas-to-write', 0)).toBe('OK');
+    expect(await client.call('CONFIG', 'SET', 'hz', 30, 'min-slaves-to-write', 1)).toContain('write quorum');
+    expect(await client.call('CONFIG', 'SET', 'maxmemory-clients', '1gb')).toContain('client-query-buffer-total');
+    expect(await client.call('CONFIG', 'GET', 'hz')).toEqual(['hz', '20']);
+  });
+
+  it.each([
+    ['a password', ['--requirepass', 'secret', '--protected-mode', 'no']],
+    ['a user', ['--user', 'default', 'off', '--protected-mode', 'no']],
+    ['the protected mode', []],
+  ])('refuses a peer port beyond loopback that would get past %s', async (_, args) => {
+    const dir = folder();
+    // The start is refused before anything listens.
+    const peers = ['--cluster-enabled', 'yes', '--node-id', 'a', '--peers', 'a=0.0.0.0:1'];
+    const { code, output } = await runProgram(['--port', '0', '--dir', dir, ...peers, ...args]);
+    expect([code, lines(output)]).toEqual([1, [expect.stringContaining('set cluster-secret on all nodes')]]);
+    expect(readdirSync(dir)).toEqual([]);
   });
 
   it('shows options and version', async () => {

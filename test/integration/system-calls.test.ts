@@ -49,6 +49,7 @@ describe.runIf(existsSync('/proc/self/io'))('a client that waits for each reply'
   it.each([
     'WATCH a; GET a; UNWATCH',
     'SET a 1; SELECT 0',
+    'SET a 1; SELECT 0; PUBLISH news 1; GET a; SELECT 0',
     'SET a 1; SELECT 1; GET a; SELECT 0; GET a',
     'RPUSH list 1; BLPOP list 0; RPUSH list 2; BLPOP list 0; LLEN list',
   ])('costs one write for the pipeline %s', async (pipeline) => {

@@ -232,7 +232,7 @@ describe('the cache of node-redis', () => {
     await waitFor(async () => (await reader.get('k')) === '2');
   });
 
-  it.each([{}, { 'io-threads': 2, 'io-threads-min-clients': 0 }, { appendonly: 'yes', shards: 4 }])(
+  it.each([{}, { 'io-threads': 2 }, { appendonly: 'yes', shards: 4 }])(
     "has no old value after the client's own write, also among long replies, with %j",
     async (options) => {
       const { port } = await guards.start({ dir: folderOf({}), ...options });

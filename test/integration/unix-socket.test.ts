@@ -58,10 +58,7 @@ describe.skipIf(process.platform === 'win32')('a Unix socket', () => {
     await (await servers.start({ port: 'any', unixsocket: path })).kill();
     expect(existsSync(path)).toBe(true);
     const first = await servers.start({ port: 'any', unixsocket: path });
-    const second = await servers.start({ port: 'any', unixsocket: path });
-    expect(second.output).toMatch(/Going on with TCP alone: .*address already in use/);
-    second.child.kill();
-    await second.exited;
+    await expect(servers.start({ port: 'any', unixsocket: path })).rejects.toThrow('address already in use');
     expect(await ioredis().info('server')).toContain(`process_id:${first.pid}\r\n`);
   });
 

@@ -12,10 +12,13 @@ it("runs the README's test command", () => {
   expect(readFileSync(WORKFLOW, 'utf8')).toContain(`- run: ${command}\n`);
 });
 
-it('Dependabot watches exactly the bundled libraries', () => {
+it('Dependabot watches exactly the bundled libraries, also as indirect dependencies', () => {
   const { components } = JSON.parse(readFileSync('dist/lib/sbom.cdx.json', 'utf8'));
-  const watched = readFileSync('.github/dependabot.yml', 'utf8').match(/(?<=dependency-name: "?)[^"\s]+/g);
-  expect(new Set(watched)).toEqual(new Set(components.map(({ name }: { name: string }) => name)));
+  const entries = readFileSync('.github/dependabot.yml', 'utf8').matchAll(
+    /- dependency-name: "?([^"\s]+)"?\n(?: +dependency-type: (\w+))?/g,
+  );
+  const watched = Array.from(entries, ([, name, type = 'direct']) => `${name} ${type}`);
+  expect(new Set(watched)).toEqual(new Set(components.map(({ name }: { name: string }) => `${name} all`)));
 });
 
 it.runIf(isInstalled('actionlint'))('actionlint accepts them', () => {

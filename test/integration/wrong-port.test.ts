@@ -22,7 +22,7 @@ const CLUSTER =
 const TOOLS = [
   ...CLUSTER.split(',').map((words) => `cluster ${words} --url BAD`),
   ...['export BAD ./out.rdb', 'backup BAD ./out', 'restore ./backup BAD', 'restore ./backup BAD --replace'],
-  ...['import ./dump.rdb BAD', 'import BAD GOOD', 'import GOOD BAD', 'import --finish BAD', 'import --follow BAD GOOD'],
+  ...['import ./dump.rdb BAD', 'import BAD GOOD', 'import GOOD BAD', 'import --follow BAD GOOD'],
   'script run ./script.lua --url BAD',
 ];
 
@@ -136,7 +136,7 @@ it.each(['+QUEUED', ':1', '$-1'])('a server that answers only SET with %j', asyn
   const replies: Record<string, string> = { PING: '+PONG', SELECT: '+OK', SET: reply };
   const url = await mock((socket, name) => socket.write(`${replies[name] ?? '-ERR unknown command'}\r\n`));
   const error = expect.stringContaining('unexpected reply to SET');
-  expect(await run('import ./dump.rdb BAD', url)).toEqual({ code: 1, out: '', error });
+  expect(await run('import ./dump.rdb BAD --skip-evicted', url)).toEqual({ code: 1, out: '', error });
 });
 
 it('a silent server', async () => {

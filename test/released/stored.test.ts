@@ -1,16 +1,18 @@
 /** Data stored by earlier releases must load completely: snapshot plus log, log alone, dump.rdb, and a cluster. */
+
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { Cluster } from '../support/cluster/cluster.js';
+import { ask } from '../support/cluster/retry.js';
 import { useServers } from '../support/servers.js';
+import { waitFor } from '../support/wait.js';
 import { contentsOf } from './contents.js';
 import { storeAll } from './store.js';
 
-const ARCHIVES = fileURLToPath(new URL('./stored/', import.meta.url));
+const ARCHIVES = join(import.meta.dirname, 'stored/');
 const servers = useServers();
 
 describe.each(readdirSync(ARCHIVES).filter((name) => name.endsWith('.tar.gz')))('%s', (archive) => {
@@ -51,6 +53,22 @@ describe.each(readdirSync(ARCHIVES).filter((name) => name.endsWith('.tar.gz')))(
     await cluster.heal();
     await cluster.settle();
     for (const node of cluster.nodes) expect(await contentsOf(node.ports.client), node.id).toBe(expected);
+  });
+
+  it('cluster that has lost a node', async () => {
+    const cluster = await Cluster.make(3, { shards: 2 }, false);
+    servers.later(() => cluster.end());
+    const left = cluster.nodes.slice(1);
+    for (const node of left) {
+      cpSync(join(folder, 'cluster', node.id), node.directory, { recursive: true });
+      node.start();
+    }
+    for (const node of left) {
+      await node.ready();
+      await waitFor(async () => (await ask(node, 'DEL', 'none')) === 0);
+      expect(await ask(node, 'INFO', 'server')).toMatch(/\nfeature_level:1\d/);
+      expect(await contentsOf(node.ports.client), node.id).toBe(expected);
+    }
   });
 });
 

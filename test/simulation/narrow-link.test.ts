@@ -30,7 +30,6 @@ interface Setup {
   readonly raft?: Partial<RaftOptions>;
   /** The leader's log begins with this snapshot. */
   readonly snapshot?: Buffer;
-  readonly takesAhead?: boolean;
   readonly isUrgent?: typeof isUrgent;
   readonly loss?: number;
   readonly seed?: number;
@@ -50,7 +49,7 @@ class Pair {
   dataBytes = 0;
 
   constructor(setup: Setup) {
-    const { snapshot, takesAhead = true, seed = 1 } = setup;
+    const { snapshot, seed = 1 } = setup;
     this.#setup = setup;
     this.#random = new Random(seed);
     if (snapshot !== undefined) this.logs.a.install({ ...EMPTY, index: 9, term: 1 }, snapshot);
@@ -66,7 +65,6 @@ class Pair {
       store: { at: () => ({}), open: () => file } as unknown as SnapshotStore,
       chunkBytes: CHUNK,
       pace: new Pace({ bytesPerSecond: 1e12, chunkBytes: CHUNK, grown: () => 0 }),
-      takesAhead: () => takesAhead,
       send: (chunk) => this.#send(chunk),
       missing: (_, error) => expect.unreachable(error),
     });
@@ -201,10 +199,6 @@ describe('a snapshot', () => {
     const { use, copies } = transfer(chunks, { bytesPerMs });
     expect(use).toBeGreaterThan(0.8);
     expect(copies).toBeLessThan(1.1);
-  });
-
-  it('goes to an earlier release one chunk at a time', () => {
-    expect(transfer(100, { bytesPerMs: FAST, takesAhead: false }).use).toBeLessThan(1 / 29);
   });
 
   it('arrives whole although chunks and replies are lost', () => {

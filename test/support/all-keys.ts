@@ -34,14 +34,7 @@ function streamFields(reply: unknown[]): unknown[] {
   });
 }
 
-/** `trueTime` converts an expiry time as the server reports it. */
-async function contentOf(
-  client: RawClient,
-  key: Buffer,
-  type: unknown,
-  reply: unknown,
-  trueTime: (time: unknown) => unknown,
-) {
+async function contentOf(client: RawClient, key: Buffer, type: unknown, reply: unknown) {
   if (!Array.isArray(reply)) return reply;
   if (type === 'set') return reply.sort();
   if (type === 'stream') return streamFields(reply);
@@ -50,7 +43,7 @@ async function contentOf(
   if (type !== 'hash' || reply.length === 0) return reply;
   const names = reply.filter((_, i) => i % 2 === 0).map((name) => Buffer.from(name, 'latin1'));
   const [times] = (await callAll(client, [['HPEXPIRETIME', key, 'FIELDS', names.length, ...names]])) as unknown[][];
-  return names.map((_, i) => [reply[2 * i], reply[2 * i + 1], trueTime(times?.[i])].join(' ')).sort();
+  return names.map((_, i) => [reply[2 * i], reply[2 * i + 1], times?.[i]].join(' ')).sort();
 }
 
 function shorten(text: string): string {
@@ -59,17 +52,8 @@ function shorten(text: string): string {
     : `${text.slice(0, LONG_TEXT / 2)} ${createHash('sha1').update(text).digest('hex')}`;
 }
 
-/**
- * The type, expiry time and value of each key, by its database and name. `postponement` is taken off the expiry times
- * that include it.
- */
-export async function allKeys(
-  client: RawClient,
-  databases: readonly number[],
-  postponement = 0,
-): Promise<Record<string, string>> {
-  const trueTime = (time: unknown): unknown =>
-    typeof time === 'number' && time >= postponement && time < 2 * postponement ? time - postponement : time;
+/** The type, expiry time and value of each key, by its database and name. */
+export async function allKeys(client: RawClient, databases: readonly number[]): Promise<Record<string, string>> {
   const found: Record<string, string> = {};
   for (const database of databases) {
     const [, names] = (await callAll(client, [
@@ -92,11 +76,11 @@ export async function allKeys(
     for (const [i, key] of keys.entries()) {
       // A paused Redis still lists a hash whose fields have all expired.
       if (types[i] === 'hash' && (values[i] as unknown[]).length === 0) continue;
-      const content = await contentOf(client, key, types[i], values[i], trueTime);
+      const content = await contentOf(client, key, types[i], values[i]);
       const text = JSON.stringify(content, (_, value) =>
         typeof value === 'bigint' || typeof value === 'number' ? String(value) : value,
       );
-      found[`${database} ${shorten(key.toString('latin1'))}`] = shorten(`${types[i]} ${trueTime(times[i])} ${text}`);
+      found[`${database} ${shorten(key.toString('latin1'))}`] = shorten(`${types[i]} ${times[i]} ${text}`);
     }
   }
   return found;

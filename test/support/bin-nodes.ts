@@ -1,6 +1,5 @@
 /** A group whose nodes run in the test's process. The test sets its bin states itself, so requests are never routed. */
 import type { BinData, BinExport } from '../../dist/coordinator/partition/bin-data.js';
-import { GROUPS_LEVEL } from '../../src/config/commands/levels.js';
 import { BIN_OWNED, BINS } from '../../src/engine/layout/bins.js';
 import { freePort } from './free-port.js';
 import { plain, type RawClient, request, type Word } from './raw-client.js';
@@ -30,9 +29,7 @@ export class BinNodes {
       ),
     );
     const group = new BinNodes(nodes, await Promise.all(nodes.map((node) => node.open())));
-    for (const [i, { server }] of nodes.entries()) {
-      await waitFor(async () => (await group.call(['DEL', 'k'], i)) === 0 && server.parts.gate.level >= GROUPS_LEVEL);
-    }
+    for (const i of nodes.keys()) await waitFor(async () => (await group.call(['DEL', 'k'], i)) === 0);
     return group;
   }
 

@@ -69,3 +69,9 @@ export async function takePicture(page: Page, name: string, richerAfterMs = 0): 
   }
   expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(0);
 }
+
+/** Presses a button, and then answers its question. */
+export async function clickTwice(page: Page, selector: string): Promise<void> {
+  await page.click(selector);
+  await page.click(selector);
+}

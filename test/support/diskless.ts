@@ -2,7 +2,6 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { Link } from './cluster/link.js';
 import { ANSWER_MS, ClusterNode } from './cluster/node.js';
 import { ask, statusOf } from './groups.js';
@@ -10,7 +9,7 @@ import { addressOf } from './growing.js';
 import type { Options } from './server-process.js';
 import { sleep, waitFor } from './wait.js';
 
-const DETOURS = fileURLToPath(new URL('./detours.cjs', import.meta.url));
+const DETOURS = join(import.meta.dirname, 'detours.cjs');
 const TIMEOUT_MS = 90_000;
 const SLOTS_PER_BIN = 128;
 

@@ -6,8 +6,8 @@ import type { Servers } from './servers.js';
 interface ImportProcess {
   /** The exit code and the last line. */
   readonly ended: Promise<string>;
-  /** Like Ctrl-C. */
-  stop(): Promise<string>;
+  /** By default like Ctrl-C. */
+  stop(signal?: NodeJS.Signals): Promise<string>;
   /** All output so far. */
   text(): string;
 }
@@ -15,10 +15,10 @@ interface ImportProcess {
 export function startImport(later: Servers['later'], ...args: readonly string[]): ImportProcess {
   const child = new ServerProcess(['import', ...args]);
   const ended = child.exited.then((code) => `${code} ${child.text.trim().split('\n').at(-1)}`);
-  const stop = (): Promise<string> => {
-    child.signal('SIGINT');
+  const stop = (signal: NodeJS.Signals = 'SIGINT'): Promise<string> => {
+    child.signal(signal);
     return ended;
   };
-  later(stop);
+  later(() => stop());
   return { ended, stop, text: () => child.text };
 }

@@ -1,13 +1,8 @@
-/** The options with which `npm run test:io-threads` gives all TCP connections of the tests' servers to an I/O thread. */
-const NAMES = ['RINGSHARD_IO_THREADS', 'RINGSHARD_IO_THREADS_MIN_CLIENTS'];
+/** The option with which `npm run test:io-threads` gives all TCP connections of the tests' servers to an I/O thread. */
+const { RINGSHARD_IO_THREADS } = process.env;
 
 /** For servers in their own process. Empty in an ordinary run. */
-export const IO_THREAD_VARIABLES = Object.fromEntries(
-  Object.entries(process.env).filter(([name]) => NAMES.includes(name)),
-);
+export const IO_THREAD_VARIABLES = RINGSHARD_IO_THREADS === undefined ? {} : { RINGSHARD_IO_THREADS };
 
 /** The same for servers in the test's process. */
-export const IO_THREAD_OPTIONS =
-  process.env.RINGSHARD_IO_THREADS === undefined
-    ? {}
-    : { ioThreads: Number(process.env.RINGSHARD_IO_THREADS), ioThreadsMinClients: 0 };
+export const IO_THREAD_OPTIONS = RINGSHARD_IO_THREADS === undefined ? {} : { ioThreads: Number(RINGSHARD_IO_THREADS) };

@@ -53,8 +53,8 @@ export class RawClient {
     });
   }
 
-  static async open(port: number, host = '127.0.0.1'): Promise<RawClient> {
-    const socket = connect(port, host);
+  static async open(portOrPath: number | string, host = '127.0.0.1'): Promise<RawClient> {
+    const socket = typeof portOrPath === 'string' ? connect(portOrPath) : connect(portOrPath, host);
     const client = new RawClient(socket);
     await once(socket, 'connect');
     return client;

@@ -1,11 +1,12 @@
 /** Bun and Deno, which `npm run peers` installs. */
+
 import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 
 /** Keeps them off the network. */
 const QUIET = ['DENO_NO_UPDATE_CHECK=1', 'DO_NOT_TRACK=1', 'BUN_ENABLE_CRASH_REPORTING=0'];
 /** Deno's caches of compiled code would otherwise be shared with all checkouts on the machine. */
-const DENO_DIR = fileURLToPath(new URL('../../.cache/deno', import.meta.url));
+const DENO_DIR = join(import.meta.dirname, '../../.cache/deno');
 
 export interface OtherRuntime {
   readonly name: string;

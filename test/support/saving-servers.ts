@@ -68,7 +68,12 @@ export async function runTool(name: Parameters<typeof runTransfer>[0], ...args: 
   return `${await runTransfer(name, args, {}, { out: write, error: write })} ${texts.join('')}`;
 }
 
-export async function transfer(name: 'import' | 'export', from: string, to: string, environment = {}): Promise<void> {
+export async function transfer(
+  name: Parameters<typeof runTransfer>[0],
+  from: string,
+  to: string,
+  environment = {},
+): Promise<void> {
   const lines: string[] = [];
   await runTransfer(name, [from, to], environment, { out: () => {}, error: (line) => lines.push(line) });
   expect(lines.filter((line) => !line.startsWith('warning: Redis '))).toEqual([]);

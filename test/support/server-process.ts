@@ -1,6 +1,6 @@
 /** A server in a process of its own, from dist/, on a free port of the loopback interface. */
 
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { Child } from './child.js';
 import { withTick } from './cluster/tick.js';
 import { CODE_CACHE } from './code-cache/index.js';
@@ -8,8 +8,8 @@ import { keepOutput } from './evidence.js';
 import { IO_THREAD_VARIABLES } from './io-threads.js';
 import { IS_TEST } from './platform.js';
 
-const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
-export const CHECKED_MAIN = fileURLToPath(new URL('./checked-main.mjs', import.meta.url));
+const MAIN = join(import.meta.dirname, '../../dist/main.js');
+export const CHECKED_MAIN = join(import.meta.dirname, 'checked-main.mjs');
 const READY = /Ready to accept connections.* on 127\.0\.0\.\d:(\d+)/;
 
 /** Options as on the command line, without the dashes. */

@@ -50,7 +50,7 @@ export class SnapshotReader {
   constructor(stack: Stack, limit: number, free = 0) {
     const snapshot = ++lastSnapshot;
     this.#stack = stack;
-    this.#receivers = stack.shards.map(({ memory }) => new SnapshotReceiver(memory, snapshot));
+    this.#receivers = stack.shards.map((engine) => new SnapshotReceiver(engine, snapshot));
     this.#ended = stack.shards.map(() => 0);
     const args = [snapshot, limit, free].map((n) => Buffer.from(String(n)));
     for (const { shard } of stack.ports) {

@@ -2,10 +2,12 @@
 
 import { CODEC_OUTPUT } from '../../src/engine/layout/codec.js';
 import { SNAPSHOT_BLOB, SNAPSHOT_EXTENSION, SNAPSHOT_HEADER } from '../../src/engine/layout/snapshot.js';
+import { areaOf } from '../../src/lifecycle/snapshot/rdb/areas.js';
 import { Decoder } from '../../src/lifecycle/snapshot/rdb/decoder.js';
 import { Encoder } from '../../src/lifecycle/snapshot/rdb/encoder.js';
 import { type SnapshotKey, writeRecordHead, writeRecords } from '../../src/lifecycle/snapshot/rdb/snapshot-key.js';
-import { Engine, reserveMemory } from '../../src/shards/wasm/engine.js';
+import { Engine } from '../../src/shards/wasm/engine.js';
+import { reserveMemory } from '../../src/shards/wasm/memory.js';
 import { compileEngine } from './engine.js';
 import type { Random } from './random.js';
 import { readRecords } from './snapshot-records.js';
@@ -101,10 +103,9 @@ export function anyKeys(random: Random, count: number, now: number, mostBytes = 
   }));
 }
 
-const BUFFERS = CODEC_OUTPUT;
 const BUFFER_BYTES = 64 * 1024;
-/** Buffer for a record whose key is too long for a normal one. */
-const LARGE_BUFFER = BUFFERS + 2 ** 28;
+/** Each shard's room, for a record whose key is too long for a normal buffer. */
+const SHARD_BYTES = 2 ** 22;
 
 export interface DecodedFile {
   readonly keys: readonly SnapshotKey[];
@@ -138,12 +139,10 @@ export function decodeFile(
       else keys.push({ ...key, value: Buffer.concat([...values.splice(0), key.value]) });
     }
   };
-  const bufferOf = (shard: number) => BUFFERS + shard * BUFFER_BYTES;
-  const starts = Array.from({ length: shards }, (_, shard) => bufferOf(shard));
+  const first = areaOf(engine, CODEC_OUTPUT, shards * SHARD_BYTES);
+  const starts = Array.from({ length: shards }, (_, shard) => first + shard * SHARD_BYTES);
   const take = (shard: number, bytes: number) => {
     add(shard, readRecords(memory, starts[shard] as number, decoder.bufferEnd(shard)));
-    const isLarge = bytes > BUFFER_BYTES;
-    starts[shard] = isLarge ? LARGE_BUFFER + shard * 2 ** 22 : bufferOf(shard);
     decoder.setBuffer(shard, starts[shard] as number, (starts[shard] as number) + Math.max(bytes, BUFFER_BYTES));
   };
   for (let shard = 0; shard < shards; shard++) take(shard, 0);

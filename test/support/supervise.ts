@@ -9,6 +9,7 @@ import type { Stack } from './stack.js';
 
 export function supervise(stack: Stack): Supervisor {
   const supervisor = new Supervisor({
+    onLoss: () => {},
     ...stack,
     log: new Logger({ level: 'nothing', write: () => {} }),
     connections: () => stack.acceptor.connections,

@@ -5,4 +5,4 @@ class NoCache {
   resetRequestCache() {}
 }
 
-module.exports = process.env.REDIS_URL ? require('./node_modules/ringshard/dist/lib/next-cache-handler.js') : NoCache;
+module.exports = process.env.NO_CACHE ? NoCache : require('./node_modules/ringshard/dist/lib/next-cache-handler.js');

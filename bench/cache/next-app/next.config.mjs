@@ -1,4 +1,4 @@
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { withRingshard } from 'ringshard/next';
 
-export default withRingshard({ cacheHandler: fileURLToPath(new URL('handler.cjs', import.meta.url)) });
+export default withRingshard({ cacheHandler: join(import.meta.dirname, 'handler.cjs') });

@@ -2,12 +2,11 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 
 /** The value of `--values` that asks for them. */
 export const PACKAGES = 'packages';
 
-const MODULES = fileURLToPath(new URL('../../../node_modules', import.meta.url));
+const MODULES = join(import.meta.dirname, '../../../node_modules');
 
 /** Joins the files in a temporary folder, which is removed at exit. Returns that. */
 export function writePackageTexts(): string {

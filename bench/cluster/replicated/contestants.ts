@@ -1,5 +1,5 @@
 /** Three processes of each kind, all of which sync their logs once a second. A server's CPU time is that of all three. */
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import type { Cluster } from '../../../test/support/cluster/cluster.js';
 import type { RedisPeer } from '../../../test/support/installed.js';
 import { waitFor } from '../../../test/support/wait.js';
@@ -39,7 +39,7 @@ export async function startRedis(peer: RedisPeer): Promise<Trio> {
 }
 
 export async function startFloor(): Promise<Trio> {
-  const file = fileURLToPath(new URL('floor.mjs', import.meta.url));
+  const file = join(import.meta.dirname, 'floor.mjs');
   const start = (...followers: RunningServer[]) => {
     const args = [file, '{port}', '{dir}', ...followers.map(({ port }) => String(port))];
     return startServer({ name: FLOOR, file: process.execPath, args });

@@ -3,7 +3,7 @@
  * for the rest of it, so every percentile can be calculated. A closed loop stops sending while it waits, so only its
  * few requests in flight see the stall.
  */
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import type { Latency } from '../../../dist/cli/load/result/result.js';
 import { lengthArgs, runLoad } from '../../support/load.js';
 import { printProgress } from '../../support/run.js';
@@ -36,7 +36,7 @@ export function calculatedMs({ everyMs, forMs }: Pick<StallSettings, 'everyMs' |
 }
 
 function commandOf({ everyMs, forMs }: StallSettings): ServerCommand {
-  const file = fileURLToPath(new URL('stalling-server.ts', import.meta.url));
+  const file = join(import.meta.dirname, 'stalling-server.ts');
   const args = ['--import', import.meta.resolve('tsx'), file, '{port}', String(everyMs), String(forMs)];
   return { name: 'the stalling server', file: process.execPath, args };
 }

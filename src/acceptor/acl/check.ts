@@ -109,6 +109,11 @@ export function mayListen(user: User, name: string, isPattern: boolean): boolean
   return user.selectors.some((selector) => selector.allowsChannel(name, isPattern));
 }
 
+/** Whether any selector allows reading the key, whose name is a latin1 string. */
+export function mayRead(user: User, key: string): boolean {
+  return user.selectors.some((selector) => selector.allowsKey(key, ACCESS_READ));
+}
+
 /** Redis's message for a refusal. With `inDetail` (ACL DRYRUN), it names the key or channel. */
 export function refusalText(user: User, { reason, object }: Refusal, inDetail: boolean): string {
   if (reason === 'command') return `User ${user.name} has no permissions to run the '${object}' command`;

@@ -17,7 +17,7 @@ function neededBy(): Map<number, number[]> {
   const found = new Map<number, number[]>();
   for (const { id, needs } of COMMANDS) {
     const needed = needs === undefined ? undefined : ids.get(needs);
-    if (needed !== undefined) found.set(needed, [...(found.get(needed) ?? []), id]);
+    if (needed !== undefined) found.getOrInsert(needed, []).push(id);
   }
   return found;
 }

@@ -21,6 +21,14 @@ const OPEN_RULES = ['+@all', '~*', '&*', 'on', 'nopass'];
 /** Such names would break line-based formats. */
 const BAD_NAME = "Usernames can't contain spaces or null characters";
 
+const IGNORED_PASSWORD = "requirepass is set, but the rules of the user 'default' have nopass: remove one of the two";
+
+/** The users in use that an ACL file has deleted or changed. */
+export interface Replaced {
+  readonly gone: ReadonlySet<User>;
+  readonly changed: ReadonlySet<User>;
+}
+
 export class Users {
   readonly #config: LiveConfig;
   #users = new UserTable();
@@ -32,9 +40,8 @@ export class Users {
   constructor(config: LiveConfig) {
     this.#config = config;
     this.#disabled = config.current.renameCommand.flatMap(([name = '']) => commandToTurnOff(name));
-    this.default = this.#openUser();
+    this.default = this.#configuredDefault();
     this.#users.set(this.default);
-    this.setDefaultPassword(config.current.requirepass);
     const { aclfile, user: lines } = config.current;
     if (aclfile === '') this.#loadLines(lines);
     else this.#loadFile();
@@ -69,10 +76,16 @@ export class Users {
     return user;
   }
 
+  #configuredDefault(): User {
+    const user = this.#openUser();
+    this.setDefaultPassword(this.#config.current.requirepass, user);
+    return user;
+  }
+
   /** Applies `requirepass`. With an empty string, any password is accepted. */
-  setDefaultPassword(password: string): void {
-    this.default.apply('resetpass', this.#defaults);
-    this.default.apply(password === '' ? 'nopass' : `>${latin1Of(password)}`, this.#defaults);
+  setDefaultPassword(password: string, user: User = this.default): void {
+    user.apply('resetpass', this.#defaults);
+    user.apply(password === '' ? 'nopass' : `>${latin1Of(password)}`, this.#defaults);
   }
 
   /** Applies rules to a copy of the user, or to a new one. Returns that draft or an error message. */
@@ -122,14 +135,32 @@ export class Users {
     return `Error loading ACLs, opening file '${this.#config.current.aclfile}': ${systemErrorText(error)}`;
   }
 
-  /** Replaces all users and returns those that may be in use. Without a default user in `users`, it becomes open. */
-  replaceAll(users: UserTable): ReadonlySet<User> {
-    const gone = this.#users;
-    gone.delete(DEFAULT_USER);
-    this.default.copyFrom(users.get(DEFAULT_USER) ?? this.#openUser());
-    users.set(this.default);
+  /**
+   * Replaces all users at once, in the last step. A user that is in use and stays is updated in place. Without a default
+   * user in `users`, that one follows `requirepass`. Returns an error message instead if `requirepass` would be ignored.
+   */
+  *replaceAll(users: UserTable): Steps<Replaced | string> {
+    if (!users.has(DEFAULT_USER)) users.set(this.#configuredDefault());
+    if (this.#ignoresPassword(users.get(DEFAULT_USER) as User)) return IGNORED_PASSWORD;
+    const gone = new Set<User>();
+    const drafts = new Map<User, User>();
+    // The iterator also visits the users that log in meanwhile.
+    for (const user of this.#users.needed) {
+      const draft = users.get(user.name);
+      if (draft === undefined) gone.add(user);
+      else {
+        if (draft.describe() !== user.describe()) drafts.set(user, draft);
+        users.set(user);
+      }
+      yield;
+    }
+    for (const [user, draft] of drafts) user.copyFrom(draft);
     this.#users = users;
-    return gone.needed;
+    return { gone, changed: new Set(drafts.keys()) };
+  }
+
+  #ignoresPassword(defaultUser: User): boolean {
+    return defaultUser.isOpen && this.#config.current.requirepass !== '';
   }
 
   #loadFile(): void {
@@ -140,8 +171,8 @@ export class Users {
       throw new Error(this.#unreadable(error));
     }
     const users = atOnce(this.#parse(bytes));
-    if (typeof users === 'string') throw new Error(users);
-    this.replaceAll(users);
+    const outcome = typeof users === 'string' ? users : atOnce(this.replaceAll(users));
+    if (typeof outcome === 'string') throw new Error(outcome);
   }
 
   #loadLines(lines: readonly (readonly string[])[]): void {
@@ -150,6 +181,7 @@ export class Users {
       const problem = this.#loadLine(name, rules);
       if (problem !== undefined) throw new Error(`user ${name}: ${problem}`);
     }
+    if (this.#ignoresPassword(this.default)) throw new Error(IGNORED_PASSWORD);
   }
 
   #loadLine(name: string, rules: readonly string[]): Problem {

@@ -85,23 +85,24 @@ export class Access {
     return address;
   }
 
-  /** Call after a user's rules change. Rebuilds its permission block and updates its connections. */
-  *changed(user: User): Steps<void> {
+  /** Call after the rules of users change. Rebuilds their permission blocks and updates their connections. */
+  *changed(users: ReadonlySet<User>): Steps<void> {
     this.version++;
-    const block = this.#rights.get(user) ?? 0;
-    this.#rights.delete(user);
-    const opens = user === this.users.default && user.isOpen;
+    const blocks = Array.from(users, (user) => this.#rights.get(user) ?? 0);
+    for (const user of users) this.#rights.delete(user);
     for (const connection of this.#connections()) {
       yield;
-      if (connection.closed || connection.user !== user) continue;
+      const { closed, user } = connection;
+      if (closed || user === undefined || !users.has(user)) continue;
       this.attach(connection, user);
       // The default user needs no password now, so its connections count as authenticated.
-      if (opens) this.#acceptor.records.setFlag(connection, CONN_AUTHENTICATED, true);
+      if (user === this.users.default && user.isOpen)
+        this.#acceptor.records.setFlag(connection, CONN_AUTHENTICATED, true);
     }
-    if (block !== 0) this.#acceptor.engine.exports.giveRoom(block);
+    for (const block of blocks) if (block !== 0) this.#acceptor.engine.exports.giveRoom(block);
     // The framer may have queued commands by the old rules until now.
     this.version++;
-    for (const watcher of this.#watchers) watcher(user, false);
+    for (const user of users) for (const watcher of this.#watchers) watcher(user, false);
   }
 
   /** Frees the permission blocks of deleted users. The caller then closes their connections. */

@@ -2,6 +2,7 @@
 
 import { debugAssert } from '../../base/assert.js';
 import type { Logger } from '../../base/logger/index.js';
+import { oncePer } from '../../base/rate-limit.js';
 import type { ClientSocket } from '../../base/socket/client-socket.js';
 import type { LiveConfig } from '../../config/index.js';
 import type { OutputLimit } from '../../config/types/output-limits.js';
@@ -29,6 +30,8 @@ const WARN_EVERY_MS = 10_000;
 const GREETED_MS = 5000;
 const GREETED_MAX = 256;
 
+const READ_SOONER = 'let it read sooner or ask for less at a time';
+
 export class Clients {
   readonly #config: LiveConfig;
   readonly #users: Users;
@@ -45,8 +48,8 @@ export class Clients {
   /** No client has been idle since before this time. */
   #idleSinceLeast = Number.NEGATIVE_INFINITY;
   #nextId = 1;
-  /** When each kind of warning was last given. */
-  readonly #warnedAt = new Map<string, number>();
+  /** There may be many warnings of a kind per second. */
+  readonly #mayWarn = oncePer(WARN_EVERY_MS, () => this.#now());
   /** Connections accepted and rejected since startup. */
   accepted = 0;
   rejected = 0;
@@ -112,14 +115,6 @@ export class Clients {
     this.#log.warning(`Accepting a client connection: ${error.message}`, {
       action: "if files have run out, raise 'ulimit -n' or LimitNOFILE",
     });
-  }
-
-  /** Limits the rate of each kind of warning, because there may be many per second. */
-  #mayWarn(kind: string): boolean {
-    const now = this.#now();
-    if (now - (this.#warnedAt.get(kind) ?? Number.NEGATIVE_INFINITY) < WARN_EVERY_MS) return false;
-    this.#warnedAt.set(kind, now);
-    return true;
   }
 
   /** The initial CONN_... flags of a connection record. */
@@ -298,6 +293,16 @@ export class Clients {
     client.connection.unframed.drop();
   }
 
+  /** Closes a client that has reached a limit on its input while it waits for a key. */
+  closeBlocked(connection: Connection, limit: InputLimit): void {
+    const client = this.#clients.get(connection);
+    if (client === undefined) return;
+    this.inputLimitClosed++;
+    const reason = `it has sent ${connection.unframed.bytes} more bytes behind a blocking command`;
+    this.#closeAtLimit(client, reason, limit, 'give blocking commands a connection of their own');
+    connection.unframed.drop();
+  }
+
   /** A client that the server has closed is no longer known, and was reported then. */
   reportLostInput(connection: Connection): void {
     const client = this.#clients.get(connection);
@@ -309,8 +314,8 @@ export class Clients {
     });
   }
 
-  #closeAtLimit(client: Client, reason: string, option: string): void {
-    const action = `let it read sooner or ask for less at a time, or raise ${option}`;
+  #closeAtLimit(client: Client, reason: string, option: string, remedy = READ_SOONER): void {
+    const action = `${remedy}, or raise ${option}`;
     const level = this.#mayWarn(option) ? 'warning' : 'verbose';
     this.#log[level]('closing a client', { id: client.id, address: client.address, reason, action });
     this.close(client);

@@ -53,11 +53,11 @@ export class ConnectionRecords {
   }
 
   database(connection: Connection): number {
-    return this.#engine.bytes[this.#record(connection) + CONN_DATABASE] as number;
+    return this.#engine.low.bytes[this.#record(connection) + CONN_DATABASE] as number;
   }
 
   setDatabase(connection: Connection, database: number): void {
-    this.#engine.bytes[this.#record(connection) + CONN_DATABASE] = database;
+    this.#engine.low.bytes[this.#record(connection) + CONN_DATABASE] = database;
     this.setFlag(connection, CONN_LEADERLESS, database === this.#leaderless);
   }
 
@@ -68,11 +68,11 @@ export class ConnectionRecords {
   }
 
   protocol(connection: Connection): number {
-    return this.#engine.bytes[this.#record(connection) + CONN_PROTOCOL] as number;
+    return this.#engine.low.bytes[this.#record(connection) + CONN_PROTOCOL] as number;
   }
 
   setProtocol(connection: Connection, protocol: number): void {
-    this.#engine.bytes[this.#record(connection) + CONN_PROTOCOL] = protocol;
+    this.#engine.low.bytes[this.#record(connection) + CONN_PROTOCOL] = protocol;
   }
 
   setReadsHere(connection: Connection, on: boolean): void {
@@ -80,7 +80,7 @@ export class ConnectionRecords {
   }
 
   flags(connection: Connection): number {
-    return this.#engine.halves[(this.#record(connection) + CONN_FLAGS) >> 1] as number;
+    return this.#engine.low.halves[(this.#record(connection) + CONN_FLAGS) >> 1] as number;
   }
 
   /** `flag` is a CONN_... or another state of special-states.ts. */
@@ -104,36 +104,36 @@ export class ConnectionRecords {
     const isHandled = (states & ~FRAMER_HANDLES) === 0;
     this.#setInRecord(connection, CONN_RESTRICTED, isRestricted || !isHandled);
     const rights = isRestricted && isHandled ? (this.#rights[id] ?? 0) : 0;
-    this.#engine.unsigned[(this.#record(connection) + CONN_RIGHTS) >> 2] = rights;
+    this.#engine.low.unsigned[(this.#record(connection) + CONN_RIGHTS) >> 2] = rights;
   }
 
   #setInRecord(connection: Connection, flag: number, on: boolean): void {
     const at = (this.#record(connection) + CONN_FLAGS) >> 1;
-    const flags = this.#engine.halves[at] as number;
-    this.#engine.halves[at] = on ? flags | flag : flags & ~flag;
+    const flags = this.#engine.low.halves[at] as number;
+    this.#engine.low.halves[at] = on ? flags | flag : flags & ~flag;
   }
 
   /** Allocates the next exchange id, for an exchange that the framer did not stage. */
   beginExchange(connection: Connection): number {
     const at = (this.#record(connection) + CONN_EXCHANGE) >> 2;
-    const id = this.#engine.unsigned[at] as number;
-    this.#engine.unsigned[at] = id + 1;
+    const id = this.#engine.low.unsigned[at] as number;
+    this.#engine.low.unsigned[at] = id + 1;
     return id;
   }
 
   /** Id of the last command that was framed, 0 for none. */
   lastCommand(connection: Connection): number {
-    return this.#engine.halves[(this.#record(connection) + CONN_COMMAND) >> 1] as number;
+    return this.#engine.low.halves[(this.#record(connection) + CONN_COMMAND) >> 1] as number;
   }
 
   /** The letter case of that command's name. */
   lastSpelling(connection: Connection): number {
-    return this.#engine.halves[(this.#record(connection) + CONN_SPELLING) >> 1] as number;
+    return this.#engine.low.halves[(this.#record(connection) + CONN_SPELLING) >> 1] as number;
   }
 
   /** Bytes of engine memory used by a partly received request. */
   partial(connection: Connection): number {
-    const { unsigned } = this.#engine;
+    const { unsigned } = this.#engine.low;
     const record = this.#record(connection) >> 2;
     const carried = unsigned[record + (CONN_CARRY >> 2)] === 0 ? 0 : (unsigned[record + (CONN_CARRY_LENGTH >> 2)] ?? 0);
     return carried + (unsigned[record + (CONN_HELD >> 2)] ?? 0);
@@ -141,21 +141,21 @@ export class ConnectionRecords {
 
   /** Size so far of a partly received request's frame, which excludes long arguments. */
   partialFrame(connection: Connection): number {
-    const { unsigned } = this.#engine;
+    const { unsigned } = this.#engine.low;
     const record = this.#record(connection) >> 2;
     return unsigned[record + (CONN_FRAME >> 2)] === 0 ? 0 : (unsigned[record + (CONN_FRAME_USED >> 2)] as number);
   }
 
   /** Bytes that a partly received long argument still lacks, or 0 if there is none. */
   outstanding(connection: Connection): number {
-    const { unsigned } = this.#engine;
+    const { unsigned } = this.#engine.low;
     const record = this.#record(connection) >> 2;
     return unsigned[record + (CONN_CHUNK >> 2)] === 0 ? 0 : (unsigned[record + (CONN_BYTES_LEFT >> 2)] as number);
   }
 
   /** Whether a request has been partly received. */
   isAmidRequest(connection: Connection): boolean {
-    const { unsigned } = this.#engine;
+    const { unsigned } = this.#engine.low;
     const record = this.#record(connection) >> 2;
     return unsigned[record + (CONN_ARGS_LEFT >> 2)] !== 0 || unsigned[record + (CONN_CARRY >> 2)] !== 0;
   }

@@ -73,6 +73,8 @@ export interface ConnectionHost {
   readAnswered(connection: Connection): void;
   /** The connection's last wait has ended. */
   resume(connection: Connection): void;
+  /** Its command has begun to wait for a key, with input behind it. */
+  fellAsleep(connection: Connection): void;
   /** Whether it speaks memcached's binary protocol, which the framer finds out. */
   isBinary(connection: Connection): boolean;
 }
@@ -378,6 +380,13 @@ class ClientConnection {
     if (!this.isWaiting || this.closed || this.#ending) return;
     if (this.#watches === 0) this.socket.pause();
     else if (this.unframed.queue === undefined) this.socket.resume();
+  }
+
+  /** Whether its command waits for a key. */
+  setAsleep(isAsleep: boolean): void {
+    this.command.setAsleep(isAsleep);
+    // While its head is being framed, only the queue shows that there is more input.
+    if (isAsleep && this.unframed.bytes !== 0) this.#host?.fellAsleep(this);
   }
 
   /** Resumes a watched connection that was paused because of its pending input. */

@@ -5,7 +5,7 @@
 import { JOIN_NONE, JOIN_SUM } from '../../engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../engine/layout/reply.js';
 import { copyBytes, copyOf } from '../../shards/wasm/copy.js';
-import type { Engine } from '../../shards/wasm/engine.js';
+import type { Engine, Views } from '../../shards/wasm/engine.js';
 import { addLitterIfLimited } from '../../shards/wasm/litter.js';
 import { type PlacedReference, type Reference, releaseReferences } from '../shards/reference.js';
 import type { Exchange, Part } from './exchange.js';
@@ -47,6 +47,10 @@ export class Gatherer {
     this.#next = this.#arena;
   }
 
+  get #views(): Views {
+    return this.#engine.viewsUpTo(this.#arenaEnd);
+  }
+
   /** Adds a copy of a part to an exchange. */
   add(exchange: Exchange, part: Part): void {
     const size = part.end - part.start;
@@ -54,9 +58,9 @@ export class Gatherer {
     if (part.isOwn === true || part.references.length !== 0 || this.#next + size > this.#arenaEnd) {
       kept = ownPart(part);
     } else {
-      copyBytes(this.#engine.bytes, this.#next, part.from, part.start, size);
+      copyBytes(this.#views.bytes, this.#next, part.from, part.start, size);
       const { shard, references } = part;
-      kept = { shard, from: this.#engine.bytes, start: this.#next, end: this.#next + size, references };
+      kept = { shard, from: this.#views.bytes, start: this.#next, end: this.#next + size, references };
       this.#next += size;
       this.#open.add(exchange);
       this.isInUse = true;
@@ -72,7 +76,7 @@ export class Gatherer {
     if (this.#open.size === 0) return;
     for (const { parts } of this.#open) {
       if (parts === undefined) continue;
-      for (const [i, part] of parts.entries()) if (part.from === this.#engine.bytes) parts[i] = ownPart(part);
+      for (const [i, part] of parts.entries()) if (part.from === this.#views.bytes) parts[i] = ownPart(part);
     }
     this.#open.clear();
   }
@@ -95,13 +99,13 @@ export class Gatherer {
     const lists = this.#writeLists(parts);
     if (lists < 0) return gatherSlowly(parts, count).flat();
     const end = this.#engine.exports.gather(this.#list, lists, this.#out) >>> 0;
-    output?.write(this.#engine.bytes, this.#out, end - this.#out);
+    output?.write(this.#views.bytes, this.#out, end - this.#out);
     return undefined;
   }
 
   /** Makes each shard's replies contiguous and lists their ranges. Returns the count, or -1 if the arena is full. */
   #writeLists(parts: readonly Part[]): number {
-    const { unsigned, bytes } = this.#engine;
+    const { unsigned, bytes } = this.#views;
     let entry = this.#list >> 2;
     let next = this.#next;
     let lists = 0;

@@ -2,6 +2,7 @@
 import { Fifo } from '../../base/fifo.js';
 import { copyBytes } from '../../shards/wasm/copy.js';
 import { addLitterIfLimited } from '../../shards/wasm/litter.js';
+import { toKeep } from './kept-bytes.js';
 
 export const CHUNK_BYTES = 64 * 1024;
 /** A queue of this length takes its further chunks from blocks as long. glibc returns only such blocks to the OS for certain. */
@@ -28,6 +29,11 @@ export class UnframedInput {
   append(bytes: Buffer = NO_BYTES): void {
     if (this.head === undefined) this.head = bytes;
     else if (bytes.length !== 0) this.head = Buffer.concat([this.head, bytes]);
+  }
+
+  /** Gives `head` memory of its own, for input that has waited long. It must not be being framed. */
+  unpool(): void {
+    if (this.head !== undefined && this.head.length !== 0) this.head = toKeep(this.head);
   }
 
   /** Appends a copy of the range to `queue`. */

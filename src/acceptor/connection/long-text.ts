@@ -69,7 +69,8 @@ export class LongText {
       this.add(from.bytes.subarray(start, end));
       return;
     }
-    copyBetween(this.#allocator.engine, this.#block + this.#used, from, start, length);
+    const at = this.#block + this.#used;
+    copyBetween(this.#allocator.engine.viewsUpTo(at + length), at, from, start, length);
     this.#used += length;
   }
 

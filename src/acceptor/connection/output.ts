@@ -1,13 +1,13 @@
 /**
  * One client's output queue. Replies are copied out of shard memory and written to the socket. Long values are not
- * copied: the socket gets views of them, chunk by chunk, as fast as the client reads.
+ * copied: the socket gets views of them, chunk by chunk, as fast as the client reads. While the socket is behind,
+ * short pieces wait in this client's own memory (kept-bytes.ts).
  *
  * Next: write-pool.ts.
  */
 
 import type { ClientSocket, OutputSocket } from '../../base/socket/client-socket.js';
 import { DelayedSocket } from '../../base/socket/delayed-socket.js';
-import { copyOf } from '../../shards/wasm/copy.js';
 import {
   isBuffered,
   type Keeper,
@@ -16,6 +16,7 @@ import {
   releaseReferences,
 } from '../shards/reference.js';
 import { chunksOf, type Part } from './exchange.js';
+import { Packer, SHORT_BYTES, toKeep } from './kept-bytes.js';
 import { Outbox } from './outbox.js';
 import type { UnreadWatch } from './output-limit.js';
 import type { Text } from './slab.js';
@@ -38,14 +39,25 @@ interface LongValue {
 export type OutputState = UnreadWatch &
   Pick<
     Output,
-    'pending' | 'buffered' | 'withheld' | 'pieces' | 'isLate' | 'isDrained' | 'whenDrained' | 'delay' | 'lose' | 'hold'
+    | 'pending'
+    | 'buffered'
+    | 'withheld'
+    | 'pieces'
+    | 'isLate'
+    | 'isDrained'
+    | 'whenDrained'
+    | 'delay'
+    | 'lose'
+    | 'hold'
+    | 'noteCork'
   >;
 
 export class Output {
   #socket: OutputSocket;
   readonly #pool: WritePool;
-  /** Long values and the output queued after them, in order. */
+  /** The output that the socket has not been given yet, in order. */
   readonly #waiting: (Buffer | LongValue)[] = [];
+  readonly #packer = new Packer();
   #waitingBytes = 0;
   #referenced = 0;
   /** Values that have left the queue but that the socket may still be reading. */
@@ -55,6 +67,8 @@ export class Output {
   /** The socket has retained a slab range since the last `flushPosts`. */
   #keepsSlab = false;
   #isHeld = false;
+  /** All that the socket buffers has been written since it was corked. */
+  #isFreshlyCorked = false;
   #ending = false;
   #pumping = false;
   /** Bytes that count against the next run of the pump, which may be in the iteration that wrote them. */
@@ -128,6 +142,17 @@ export class Output {
     this.#socket.uncork?.();
   }
 
+  /** Call before the socket is corked, and with false when it is uncorked. */
+  noteCork(on: boolean): void {
+    this.#isFreshlyCorked = on && this.#socket.writableLength === 0;
+  }
+
+  /** Whether the client has not taken earlier output. Bytes that wait only for the uncorking do not count. */
+  get #isBehind(): boolean {
+    const buffered = this.#socket.writableLength;
+    return buffered !== 0 && !(this.#isFreshlyCorked && buffered < CHUNK_BYTES);
+  }
+
   get #mustQueue(): boolean {
     return this.#waiting.length !== 0 || this.#isHeld;
   }
@@ -136,20 +161,16 @@ export class Output {
   write(from: Uint8Array, start: number, length: number): void {
     if (length === 0) return;
     if (this.#outbox.size !== 0) this.#sendPosts();
-    if (this.#mustQueue) this.#enqueue(copyOf(from, start, start + length), length);
+    if (this.#mustQueue || (length <= SHORT_BYTES && this.#isBehind)) this.#enqueueCopy(from, start, length);
     else this.#pool.write(this.#socket, from, start, length);
   }
 
-  /** Sends a buffer without copying. It must not change afterwards. */
+  /** Sends a buffer, which must not change afterwards. */
   writeBuffer(bytes: Buffer): void {
     if (bytes.length === 0) return;
     if (this.#outbox.size !== 0) this.#sendPosts();
-    if (!this.#mustQueue && this.pending + bytes.length <= CHUNK_BYTES) {
-      this.#socket.write(bytes);
-      return;
-    }
-    this.#enqueue(bytes, bytes.length);
-    this.#pumpLater();
+    if (!this.#mustQueue && !this.#isBehind && bytes.length <= CHUNK_BYTES) this.#socket.write(bytes);
+    else this.#enqueueBuffer(bytes);
   }
 
   /** Sends a referenced value, and releases it once it has been read. */
@@ -161,8 +182,9 @@ export class Output {
       keeper.releaseBlob(blob);
       return;
     }
-    this.#enqueue({ reference, sent: 0 }, length);
-    this.#pumpLater();
+    this.#waiting.push({ reference, sent: 0 });
+    if (!isBuffered(reference)) this.#referenced += length;
+    this.#noteQueued(length);
   }
 
   /** Like `writeAll` for the part's chunks. While the client keeps up, its text needs no buffers of its own. */
@@ -209,8 +231,7 @@ export class Output {
       }
       if (isDeferred) {
         if (this.#waiting.length === 0) this.#writtenAhead = textBytes;
-        this.#enqueue(piece, piece.length);
-        this.#pumpLater();
+        this.#enqueueBuffer(piece);
         continue;
       }
       if (Buffer.isBuffer(piece)) textBytes += piece.length;
@@ -259,16 +280,19 @@ export class Output {
   }
 
   #sendPosts(): void {
-    if (this.#mustQueue) {
-      for (const piece of this.#outbox.take(true)) this.#enqueue(piece, piece.length);
+    if (this.#mustQueue || this.#isBehind) {
+      for (const piece of this.#outbox.take(true)) this.#enqueueBuffer(piece);
       return;
     }
-    // A slow client gets copies, so that it does not keep whole slabs alive.
-    const isBehind = this.#socket.writableLength !== 0;
-    const only = isBehind ? undefined : this.#outbox.takeOnly();
-    if (only === undefined) this.#writeChunks(this.#outbox.take(isBehind));
+    // A corked socket gets copies, or each read would use up a slab.
+    if (this.#socket.writableLength !== 0) {
+      this.#writeChunks(this.#outbox.take(true));
+      return;
+    }
+    const only = this.#outbox.takeOnly();
+    if (only === undefined) this.#writeChunks(this.#outbox.take(false));
     else this.#socket.write(only);
-    if (!isBehind && this.#socket.writableLength !== 0) this.#keepsSlab = true;
+    if (this.#socket.writableLength !== 0) this.#keepsSlab = true;
   }
 
   #writeChunks(pieces: readonly Buffer[]): void {
@@ -281,10 +305,24 @@ export class Output {
     this.#socket.uncork?.();
   }
 
-  #enqueue(item: Buffer | LongValue, bytes: number): void {
-    this.#waiting.push(item);
+  #enqueueBuffer(bytes: Buffer): void {
+    if (bytes.length <= SHORT_BYTES) {
+      this.#enqueueCopy(bytes, 0, bytes.length);
+      return;
+    }
+    this.#waiting.push(toKeep(bytes));
+    this.#noteQueued(bytes.length);
+  }
+
+  #enqueueCopy(from: Uint8Array, start: number, length: number): void {
+    this.#packer.pack(this.#waiting, from, start, length, !this.#isHeld);
+    this.#noteQueued(length);
+  }
+
+  /** Otherwise `release` or the socket's 'drain' event starts the pump. */
+  #noteQueued(bytes: number): void {
     this.#waitingBytes += bytes;
-    if (!Buffer.isBuffer(item) && !isBuffered(item.reference)) this.#referenced += bytes;
+    if (!this.#isHeld && !this.#socket.writableNeedDrain) this.#pumpLater();
   }
 
   #pumpLater(): void {
@@ -305,10 +343,13 @@ export class Output {
         return;
       }
       const first = this.#waiting[0] as Buffer | LongValue;
-      if (Buffer.isBuffer(first)) this.#writeFirst(first);
-      else this.#writeValueChunk(first);
+      if (!Buffer.isBuffer(first)) this.#writeValueChunk(first);
+      // A short piece stays where later ones can join it.
+      else if (first.length <= SHORT_BYTES && this.#waiting.length === 1 && this.#socket.writableNeedDrain) return;
+      else this.#writeFirst(first);
     }
     if (this.#waiting.length !== 0) return;
+    this.#packer.release();
     if (this.#ending) this.end();
     this.#noteDrained();
   };
@@ -399,6 +440,7 @@ export class Output {
       if (!Buffer.isBuffer(item)) item.reference.keeper.releaseBlob(item.reference.blob, item.reference.epoch);
     }
     this.#waiting.length = 0;
+    this.#packer.release();
     this.#waitingBytes = 0;
     this.#referenced = 0;
   }

@@ -8,7 +8,7 @@ import type { Connection, WaitReason } from './connection.js';
 import type { InputTotal } from './input-queue.js';
 
 export interface PendingInputOptions {
-  readonly readBuffer: Uint8Array;
+  readonly input: { readonly readBuffer: Uint8Array };
   /** The queue of turn/arrival-order.ts. */
   readonly order: Record<'wait' | 'waitFirst', (waiter: () => boolean) => void>;
   /** turn/read-ahead.ts */
@@ -46,14 +46,14 @@ export class PendingInput {
   /** Appends a range of the read buffer to the connection's pending input. */
   keep(connection: Connection, start: number, end: number): void {
     if (start === end || connection.endsAfterReply) return;
-    const { readBuffer, readAhead } = this.#options;
+    const { input, readAhead } = this.#options;
     const { unframed } = connection;
     const replayed = this.#replayed;
     if (replayed !== undefined) {
       // A long pipeline is put back after each of its slices.
       unframed.append(end - start < VIEW_MIN ? this.#copy(start, end) : replayed.subarray(start, end));
     } else {
-      if (this.#isLong(connection)) unframed.enqueue(readBuffer, start, end, readAhead.total);
+      if (this.#isLong(connection)) unframed.enqueue(input.readBuffer, start, end, readAhead.total);
       else unframed.append(this.#copy(start, end));
       if (this.#queued.has(connection) && !connection.waitsFor(this.#arrivalOrder)) connection.wait(this.#arrivalOrder);
     }
@@ -62,12 +62,12 @@ export class PendingInput {
   }
 
   #isLong({ unframed }: Connection): boolean {
-    return unframed.queue !== undefined || unframed.bytes >= this.#options.readBuffer.length;
+    return unframed.queue !== undefined || unframed.bytes >= this.#options.input.readBuffer.length;
   }
 
   /** In a burst nearly all input waits, for long enough to outlive minor collections. So its buffers are reused. */
   #copy(start: number, end: number): Buffer {
-    const { readBuffer } = this.#options;
+    const { readBuffer } = this.#options.input;
     if (end - start < readBuffer.length / REUSED_SHARE) {
       addLitterIfLimited(end - start);
       return copyOf(readBuffer, start, end);
@@ -116,7 +116,8 @@ export class PendingInput {
 
   /** Returns false if `frame` does. */
   #take(connection: Connection): boolean {
-    const { readBuffer, frame, tried } = this.#options;
+    const { frame, tried } = this.#options;
+    const { readBuffer } = this.#options.input;
     const { unframed } = connection;
     let isInTurn = true;
     while (isInTurn && unframed.head !== undefined && !connection.isWaiting && !connection.closed) {

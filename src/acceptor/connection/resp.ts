@@ -1,4 +1,5 @@
 /** Writes values in RESP2 and RESP3, for the commands that the acceptor answers itself. */
+import { asBuffer } from '../../base/system/bytes.js';
 import { bytesOfText } from '../../config/index.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { Double, Failure, Raw, SetOf, Status, type Value, Verbatim } from '../../rings/messages/value.js';
@@ -50,8 +51,9 @@ export class RespWriter {
     if (this.#text.length > CHUNK_BYTES) this.#flush();
   }
 
-  #addBytes({ buffer, byteOffset, byteLength }: Uint8Array): void {
-    const bytes = Buffer.from(buffer, byteOffset, byteLength);
+  #addBytes(view: Uint8Array): void {
+    const bytes = asBuffer(view);
+    const { byteLength } = bytes;
     if (byteLength <= CHUNK_BYTES) {
       this.add(bytes.toString('latin1'), byteLength);
       return;

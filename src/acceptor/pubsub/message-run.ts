@@ -7,7 +7,6 @@ import {
   PUBLISH_HEAD,
   PUBLISH_TEXTS,
 } from '../../engine/layout/publish.js';
-import { bufferOver } from '../../shards/wasm/buffer-over.js';
 import { copyBytes } from '../../shards/wasm/copy.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 
@@ -17,17 +16,14 @@ const LOOP_MAX = 128;
 
 export class MessageRun {
   readonly #engine: Engine;
-  /** The framer's memory. */
-  readonly bytes: Buffer;
   readonly start = DIRECT_IN + PUBLISH_TEXTS;
 
   constructor(engine: Engine) {
     this.#engine = engine;
-    this.bytes = bufferOver(engine.bytes);
   }
 
   #word(at: number): number {
-    return this.#engine.unsigned[(DIRECT_IN + at) >> 2] as number;
+    return this.#engine.low.unsigned[(DIRECT_IN + at) >> 2] as number;
   }
 
   get count(): number {
@@ -51,7 +47,8 @@ export class MessageRun {
 
   /** Calls `found` with each message's address and payload range. */
   each(found: (text: number, payload: number, end: number) => void): void {
-    const { bytes, end } = this;
+    const { end } = this;
+    const { bytes } = this.#engine.low;
     const toLength = this.channelAt + this.channelBytes + 3 - this.start;
     for (let text = this.start; text < end;) {
       let length = 0;
@@ -64,7 +61,8 @@ export class MessageRun {
 
   /** Copies the messages, converting them to pushes for RESP3. */
   copyTo(to: Buffer, at: number, isResp3: boolean): void {
-    const { bytes, start, end } = this;
+    const { start, end } = this;
+    const { bytes } = this.#engine.low;
     if (end - start > LOOP_MAX) copyBytes(to, at, bytes, start, end - start);
     else for (let i = start, j = at; i < end; i++, j++) to[j] = bytes[i] as number;
     if (!isResp3) return;

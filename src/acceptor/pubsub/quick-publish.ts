@@ -8,7 +8,8 @@
 
 import { performance } from 'node:perf_hooks';
 import { type Command, commandById, commandId } from '../../config/commands/table.js';
-import { ARG_EXTERNAL, FRAME_COMMAND, FRAME_HEADER } from '../../engine/layout/batch.js';
+import { ARG_EXTERNAL, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
+import { bufferOver } from '../../shards/wasm/buffer-over.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import { wholeOf } from '../connection/slab.js';
@@ -68,8 +69,10 @@ const COMMANDS = { [PUBLISH]: commandById(PUBLISH) as Command, [SPUBLISH]: comma
 
 export class QuickPublish {
   readonly #options: QuickPublishOptions;
-  /** The framer's memory. */
-  readonly #bytes: Buffer;
+  /** The framer's memory, as far as the current request needs it: one of the other two. */
+  #bytes!: Buffer;
+  #low!: Buffer;
+  #whole!: Buffer;
   readonly #run: MessageRun;
   /** The last channel name, cached because it often repeats. */
   #channel = '';
@@ -80,8 +83,13 @@ export class QuickPublish {
 
   constructor(options: QuickPublishOptions) {
     this.#options = options;
-    this.#run = new MessageRun(options.engine);
-    this.#bytes = this.#run.bytes;
+    const { engine } = options;
+    this.#run = new MessageRun(engine);
+    engine.follow(() => {
+      this.#whole = bufferOver(engine.bytes);
+      this.#low = this.#whole.subarray(0, engine.low.bytes.length);
+      this.#bytes = this.#low;
+    });
   }
 
   #nameAt(at: number, length: number): Name {
@@ -95,7 +103,9 @@ export class QuickPublish {
   /** Answers the request at address `frame`. Returns false if the fast path does not apply. */
   take(connection: Connection, frame: number): boolean {
     const { engine, publisher, states, mayPublish, note } = this.#options;
-    const { halves, unsigned } = engine;
+    const frameEnd = frame + engine.wordAt(frame + FRAME_SIZE);
+    const { halves, unsigned } = engine.viewsUpTo(frameEnd);
+    this.#bytes = frameEnd <= this.#low.length ? this.#low : this.#whole;
     const id = halves[(frame + FRAME_COMMAND) >> 1] as number;
     if ((id !== PUBLISH && id !== SPUBLISH) || !states.allow(QUICK_PUBLISH, connection)) return false;
     const channelAt = frame + FRAME_HEADER + 4;

@@ -56,10 +56,18 @@ export interface PubSub extends Audience {
   subscribersOf(kind: TopicKind, name: Name): number;
   /** The number of receivers that `publish` would report. Sends nothing. */
   receiversOf(channel: Name): number;
+  /** Disconnects all who may listen to a channel that begins with `start`, or with `isWhole` to that very channel. */
+  closeSubscribers(start: Name, isWhole: boolean): void;
 }
 
 /** The read-only queries about subscriptions. */
 export type Counts = Pick<PubSub, 'names' | 'count' | 'subscribersOf' | 'receiversOf'>;
+
+/** False only if no name that begins with `start` matches the pattern. */
+function mayMatchAfter(pattern: Name, start: Name): boolean {
+  const literal = pattern.split(/[*?[\\]/, 1)[0] as string;
+  return literal.startsWith(start) || (literal !== pattern && start.startsWith(literal));
+}
 
 export class PubSubRegistry implements PubSub {
   readonly #topics = { channel: new Topics(), pattern: new Topics(), shard: new Topics() } as const;
@@ -151,6 +159,17 @@ export class PubSubRegistry implements PubSub {
     const matching = (topic: number, pattern: Name) =>
       matchesGlob(pattern, channel) ? patterns.subscribers(topic) : 0;
     return this.subscribersOf('channel', channel) + patterns.sum(matching, channel);
+  }
+
+  closeSubscribers(start: Name, isWhole: boolean): void {
+    const { channel, pattern } = this.#topics;
+    const mayMatch = (glob: Name): boolean => (isWhole ? matchesGlob(glob, start) : mayMatchAfter(glob, start));
+    const channels = isWhole ? [start] : [...channel.names()].filter((name) => name.startsWith(start));
+    const receivers = [
+      ...channels.flatMap((name) => channel.receiversOf(name)),
+      ...[...pattern.names()].filter(mayMatch).flatMap((name) => pattern.receiversOf(name)),
+    ];
+    for (const receiver of new Set(receivers)) receiver.disconnect?.();
   }
 
   subscribersOf(kind: TopicKind, name: Name): number {

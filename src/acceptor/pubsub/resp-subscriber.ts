@@ -46,6 +46,10 @@ export class RespSubscriber implements Subscriber {
     }
   }
 
+  disconnect(): void {
+    this.#connection.socket.destroy();
+  }
+
   /** Whether a push would have to wait for the end of a reply. */
   get isAmidReply(): boolean {
     return this.#held !== undefined || this.#connection.isAmidReply;

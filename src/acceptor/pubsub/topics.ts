@@ -35,6 +35,8 @@ export interface Receiver {
   readonly isClusterClient?: boolean;
   /** Called synchronously for each message. `delivery` is valid only during the call. Must not subscribe or throw. */
   take(delivery: Delivery): void;
+  /** Closes its connection, because it has missed a key event. A receiver of other messages needs none. */
+  disconnect?(): void;
 }
 
 /** One subscriber's topics of one kind. Only `Topics` changes the fields. */
@@ -92,6 +94,11 @@ export class Topics {
 
   subscribers(topic: Entry): number {
     return topic === 0 ? 0 : this.#topics.get(topic, SUBSCRIBERS);
+  }
+
+  receiversOf(name: Name): readonly Receiver[] {
+    const topic = this.find(name);
+    return topic === 0 ? [] : (this.#audiences.get(topic) ?? this.#listAudience(topic));
   }
 
   takesSeveral(topic: Entry): boolean {

@@ -28,7 +28,7 @@ export function eachSender(
  * copy any bytes that it needs.
  */
 export function takeBatches(
-  { exports, bytes, unsigned }: Engine,
+  { exports, low: { bytes, unsigned } }: Engine,
   shard: number,
   take: (connection: number, at: number, size: number) => boolean,
 ): void {

@@ -11,7 +11,6 @@
 
 import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
 import { debugAssert } from '../../base/assert.js';
-import { PIPELINE_LEVEL } from '../../config/commands/levels.js';
 import { commandById } from '../../config/commands/table.js';
 import {
   BATCH_FLAGS,
@@ -72,8 +71,6 @@ export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf'> {
   readonly slices: Slices;
   /** The log's time. */
   readonly now: () => number;
-  /** The feature level in effect. */
-  readonly level: () => number;
   /** Sends the consensus thread a message. */
   readonly post: (message: ToConsensus) => void;
   /** Reserves memory for a large request, or refuses it (memory/admission.ts). */
@@ -152,7 +149,7 @@ export class LogLane implements LogRoute {
 
   /** A node that commits on its acceptor has nothing to gain: its writes are answered within their turn. */
   get isPipelined(): boolean {
-    return this.end.tail === undefined && this.#options.level() >= PIPELINE_LEVEL;
+    return this.end.tail === undefined;
   }
 
   /** Whether a request of the acceptor that does not write may follow the connection's writes into the log. */
@@ -275,7 +272,7 @@ export class LogLane implements LogRoute {
 
   #takeArea(shard: number, writer: EntryWriter | undefined, overflow: DeferredBatch[]): void {
     const { engine, connection: find } = this.#options;
-    const { bytes } = engine;
+    const { bytes } = engine.low;
     // Consecutive batches for the entry are copied together, before any other is moved over them.
     let start = 0;
     let end = 0;

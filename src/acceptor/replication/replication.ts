@@ -6,8 +6,7 @@
 
 import { type Command, commandByName } from '../../config/commands/table.js';
 import { TOO_SMALL } from '../../config/commands/texts/memory.js';
-import { evictsAnywhere, longestString } from '../../config/index.js';
-import { PLAIN_HASHES, PLAIN_LONG } from '../../engine/layout/compression.js';
+import { longestString } from '../../config/index.js';
 import type { LaneMemory } from '../../rings/lane-memory.js';
 import type { TailAppender } from '../../rings/log-tail.js';
 import type {
@@ -140,7 +139,6 @@ export class Replication {
       refusesWrites: () => server.gate.writeRefusal !== undefined,
       slices: server.slices,
       now: server.now,
-      level: () => server.gate.level,
       // In a partitioned cluster, an earlier request of the same read may have written here through another node.
       arrivalOf: (connection) =>
         connection === undefined || dispatcher.forwarding !== undefined ? ++acceptor.reads : connection.lastRead,
@@ -391,6 +389,16 @@ export class Replication {
     this.#options.post({ type: 'shard-moved', shard, memory });
   }
 
+  acceptorMoved(memory: WebAssembly.Memory): void {
+    this.#options.post({ type: 'acceptor-moved', memory });
+  }
+
+  /** Has the consensus thread move to a new memory. Resolves to whether it has. */
+  async moveTo(memory: WebAssembly.Memory): Promise<boolean> {
+    const { error } = await this.#ask<{ readonly error?: string }>((number) => ({ type: 'move', number, memory }));
+    return error === undefined;
+  }
+
   /** Waits for other nodes to replicate this node's writes so far, and reports how many have. */
   wait(replicas: number, timeoutMs: number): Promise<WaitResult> {
     return this.#ask((number) => ({ type: 'wait', number, replicas, timeoutMs }));
@@ -408,23 +416,6 @@ export class Replication {
   #answer(number: number, result: unknown): void {
     this.#results.get(number)?.(result);
     this.#results.delete(number);
-  }
-
-  #noteCompression({ role, memberWithPlainHashes, memberWithPlainLong }: ConsensusStatus): void {
-    const node = memberWithPlainHashes ?? memberWithPlainLong;
-    const [what, kinds] =
-      memberWithPlainHashes === undefined
-        ? ['values of over 1 MiB', PLAIN_LONG]
-        : ['hashes', PLAIN_HASHES | PLAIN_LONG];
-    const begins = this.evictor.keepPlain(role === 'leader' && node !== undefined ? kinds : 0);
-    const { current } = this.#options.server.config;
-    if (!begins || node === undefined || !current.maxmemoryCompression || !evictsAnywhere(current)) return;
-    this.#options.log({
-      type: 'log',
-      level: 'notice',
-      message: `a member cannot compress ${what}, so the cache keeps only as many as fit in plain form`,
-      fields: { node, action: 'upgrade that node' },
-    });
   }
 
   #noteLog(isBroken: boolean): void {
@@ -516,7 +507,6 @@ export class Replication {
         this.#noteLog(message.logError !== '');
         this.availability.take(message);
         this.admission.noteMembers(message);
-        this.#noteCompression(message);
         this.sharedReads.noteRole();
         break;
       case 'recovered':

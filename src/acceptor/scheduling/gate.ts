@@ -28,7 +28,7 @@ import type { Engine } from '../../shards/wasm/engine.js';
 
 export const LOADING = 'LOADING Redis is loading the dataset in memory';
 const NO_LEASE = 'CLUSTERDOWN this node has no lease from a majority of the nodes';
-const SECOND = 'CLUSTERDOWN this node is in a second cluster beside an older one: see its server log';
+export const SECOND = 'CLUSTERDOWN this node is in a second cluster beside an older one: see its server log';
 const LOG_FAILED =
   "MISCONF Errors writing to the AOF file: the log can't be written, and writes are refused until it can";
 export const OOM = "OOM command not allowed when used memory > 'maxmemory'.";

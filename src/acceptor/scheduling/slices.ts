@@ -31,6 +31,11 @@ export class Slices {
   #spentMs = 0;
   #isScheduled = false;
 
+  /** Whether no task is suspended. */
+  get isIdle(): boolean {
+    return this.#tasks.length === 0;
+  }
+
   /** Runs a task: synchronously if it fits the budget, or else in slices. */
   run<T>(steps: Steps<T>, waiting: Waiting = {}): T | Promise<T> {
     if (this.#spentMs < SLICE_MS) {

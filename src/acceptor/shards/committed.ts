@@ -31,7 +31,7 @@ export class Committed {
   isBypassed = false;
 
   constructor(engine: Engine) {
-    const { words } = engine;
+    const { words } = engine.low;
     this.#engine = engine;
     this.memory = commitRing(words);
     this.#ring = new RingConsumer(this.memory);
@@ -50,8 +50,8 @@ export class Committed {
     const producer = this.#producer;
     const at = producer.claim(MARK_SIZE + end - start);
     assert(at >= 0, 'the commit ring has room');
-    writeMark(this.#engine.view, at, mark);
-    copyBytes(this.#engine.bytes, at + MARK_SIZE, data, start, end - start);
+    writeMark(this.#engine.low.view, at, mark);
+    copyBytes(this.#engine.low.bytes, at + MARK_SIZE, data, start, end - start);
     producer.commit(MARK_SIZE + end - start);
     producer.publish();
   }

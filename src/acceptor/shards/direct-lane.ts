@@ -39,7 +39,7 @@ export class DirectLane {
 
   /** Executes `length` bytes of batches at DIRECT_IN of the locked shard. Calls `onFailure` if the engine fails. */
   execute(length: number, nowMs: number, deliver: Deliver, onFailure: OnDirectFailure): void {
-    const { unsigned } = this.#port.engine;
+    const { unsigned } = this.#port.engine.low;
     const last = DIRECT_IN + length;
     const before = unsigned[this.#counted] as number;
     for (let at = DIRECT_IN; at < last;) at = this.#run(at, last, nowMs, deliver, onFailure);

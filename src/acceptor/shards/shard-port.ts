@@ -81,13 +81,13 @@ export class ShardPort implements ShardView {
   /** Creates all views of the shard's current memory. */
   #createViews(): void {
     const { engine } = this;
-    this.lock = new ShardLock(engine.words, CONTROL);
-    this.#requests = new RingProducer(requestRing(engine.words));
-    this.#replies = new RingConsumer(replyRing(engine.words));
+    this.lock = new ShardLock(engine.low.words, CONTROL);
+    this.#requests = new RingProducer(requestRing(engine.low.words));
+    this.#replies = new RingConsumer(replyRing(engine.low.words));
     this.committed = new Committed(engine);
-    this.#bell = new Doorbell(engine.words, DOORBELL);
-    this.#roomWanted = roomWantedFlag(engine.words);
-    this.#ringsBack = ringCount(engine.words);
+    this.#bell = new Doorbell(engine.low.words, DOORBELL);
+    this.#roomWanted = roomWantedFlag(engine.low.words);
+    this.#ringsBack = ringCount(engine.low.words);
     const { now } = new SharedClock([engine.memory]);
     this.meter = new Meter(
       engine,
@@ -205,7 +205,7 @@ export class ShardPort implements ShardView {
 
   /** Delivers the reply records between `start` and `end`. */
   deliverAll(start: number, end: number, deliver: Deliver): void {
-    const { words } = this.engine;
+    const { words } = this.engine.low;
     for (let at = start; at < end;) {
       const size = words[(at + REPLY_SIZE) >> 2] as number;
       if ((size & RING_PAD) === 0) deliver(this, at);
@@ -218,7 +218,7 @@ export class ShardPort implements ShardView {
     if (this.#backlog.length === 0) {
       const to = this.#requests.claim(end - start);
       if (to >= 0) {
-        copyBytes(this.engine.bytes, to, from, start, end - start);
+        copyBytes(this.engine.low.bytes, to, from, start, end - start);
         this.#requests.commit(end - start);
         return;
       }
@@ -234,7 +234,7 @@ export class ShardPort implements ShardView {
       const size = view.getUint32(start + BATCH_SIZE, true);
       const to = this.#requests.claim(size);
       if (to < 0) break;
-      copyBytes(this.engine.bytes, to, from, start, size);
+      copyBytes(this.engine.low.bytes, to, from, start, size);
       this.#requests.commit(size);
       start += size;
     }
@@ -267,7 +267,7 @@ export class ShardPort implements ShardView {
    * acceptor handles them. The notes that follow a reply are still delivered with it. Returns the unused bytes.
    */
   drainSome(deliver: Deliver, noteBytes: number): number {
-    const { unsigned } = this.engine;
+    const { unsigned } = this.engine.low;
     let any = false;
     let followsReply = false;
     for (let at = this.#replies.next(); at >= 0; at = this.#replies.next()) {
@@ -316,7 +316,7 @@ export class ShardPort implements ShardView {
   /** Sets the duration from which a command counts as slow. A negative value disables this. */
   setSlowThreshold(micros: number): void {
     this.#slowMicros = micros;
-    slowThreshold(this.engine.words).set(micros);
+    slowThreshold(this.engine.low.words).set(micros);
   }
 
   wake(): void {
@@ -335,7 +335,7 @@ export class ShardPort implements ShardView {
 
   /** After the shard's thread has died: publishes the replies that it had finished. */
   recoverReplies(): void {
-    moveHead(replyRing(this.engine.words), this.engine.exports.recordsEnd() >>> 0);
+    moveHead(replyRing(this.engine.low.words), this.engine.exports.recordsEnd() >>> 0);
   }
 
   /**
@@ -347,10 +347,10 @@ export class ShardPort implements ShardView {
     const lost: LostBatch[] = [];
     const batch = exports.currentBatch() >>> 0;
     if (batch === 0) {
-      moveTail(requestRing(this.engine.words), exports.consumed() >>> 0);
+      moveTail(requestRing(this.engine.low.words), exports.consumed() >>> 0);
     } else {
       lost.push(this.senderOf(batch));
-      moveTail(requestRing(this.engine.words), batch + (unsigned[(batch + BATCH_SIZE) >> 2] as number));
+      moveTail(requestRing(this.engine.low.words), batch + (unsigned[(batch + BATCH_SIZE) >> 2] as number));
       // The meter may have been counting frame by frame.
       exports.setSingle(0);
       exports.abandonBatch();
@@ -362,7 +362,7 @@ export class ShardPort implements ShardView {
     return lost;
   }
 
-  /** The connection and exchange of a batch. */
+  /** The connection and exchange of a batch. One that is suspended or being fetched is in the heap. */
   senderOf(batch: number): LostBatch {
     const { unsigned } = this.engine;
     return {
@@ -374,7 +374,7 @@ export class ShardPort implements ShardView {
   /** Discards queued requests after the shard has been emptied. */
   reset(): void {
     this.#backlog = [];
-    discard(requestRing(this.engine.words));
+    discard(requestRing(this.engine.low.words));
   }
 
   /** Invalidates all references after the shard has been emptied. */
@@ -389,7 +389,7 @@ export class ShardPort implements ShardView {
       this.direct.order = order;
       return;
     }
-    orderFlag(this.engine.words).set(order);
+    orderFlag(this.engine.low.words).set(order);
     this.wake();
   }
 }

@@ -2,6 +2,7 @@
  * Tells another node's connection from a client's by its first bytes (partition/links/dial.ts), so that neither `maxclients`
  * nor CLIENT PAUSE keeps it out. This proves nothing: it must still log in, and soon (clients/clients.ts).
  */
+import { toLatin1 } from '../../base/system/bytes.js';
 import { NODE_USER } from '../../config/cluster-secret.js';
 
 const GREETING = new RegExp(`\r\n(${NODE_USER}|GROUP\r\n\\$\\d\r\n(LINK|ENTER))\r\n`);
@@ -10,8 +11,8 @@ const GREETING_BYTES = 2048;
 const SILENT_MS = 500;
 export const SILENT_MAX = 32;
 
-export function isNodeGreeting({ buffer, byteOffset }: Uint8Array, length: number): boolean {
-  return GREETING.test(Buffer.from(buffer, byteOffset, Math.min(length, GREETING_BYTES)).toString('latin1'));
+export function isNodeGreeting(bytes: Uint8Array, length: number): boolean {
+  return GREETING.test(toLatin1(bytes.subarray(0, Math.min(length, GREETING_BYTES))));
 }
 
 /** The connections beyond `maxclients` that have sent nothing yet. */

@@ -198,12 +198,9 @@ export class TcpListener {
   }
 
   #acceptTls(socket: Socket, handshaker: TlsHandshaker): void {
-    const { threads } = this.#options;
-    const thread = threads.choose(true);
+    const thread = this.#options.threads.choose(true);
     if (thread === undefined) {
-      // A TLS socket counts from now on, or all clients that connect together would stay here.
-      threads.kept++;
-      handshaker.admit(socket.once('close', () => threads.kept--));
+      handshaker.admit(socket);
       return;
     }
     const run = (handshake: Handshake<ThreadSocket>): ThreadSocket => thread.adopt(socket, this.#readBytes, handshake);
@@ -314,7 +311,6 @@ export class TcpListener {
       if (!this.#opened.has(connection)) return;
       this.count(connection);
       this.#opened.delete(connection);
-      if (client instanceof PlainSocket) this.#options.threads.kept--;
       this.#acceptor.close(connection);
       if (opened.isAdmitted) this.#options.closed(connection, address);
       else this.#silent.delete(opened);
@@ -329,7 +325,6 @@ export class TcpListener {
     const opened: Opened = { socket, connection, isAdmitted, isChecked: false, counted: 0, data, end, close };
     this.#opened.set(connection, opened);
     if (!isAdmitted) this.#silent.add(opened);
-    if (client instanceof PlainSocket) this.#options.threads.kept++;
     (socket as EventEmitter).on('error', drop).on('data', data).on('end', end).on('close', close);
     if (connection.isWaiting && !connection.isWatched) socket.pause();
     else socket.resume();

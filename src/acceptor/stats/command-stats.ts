@@ -124,12 +124,7 @@ export class CommandStats {
   }
 
   #ownMetrics({ name }: Command): CommandMetrics {
-    let metrics = this.#own.get(name);
-    if (metrics === undefined) {
-      metrics = none();
-      this.#own.set(name, metrics);
-    }
-    return metrics;
+    return this.#own.getOrInsertComputed(name, none);
   }
 
   /** Statistics since the last reset for each command that was used, by full name (`config|get`). */

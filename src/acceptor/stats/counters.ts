@@ -58,7 +58,7 @@ export interface Totals {
 export class Counters {
   readonly #ports: readonly ShardPort[];
   /** Correction for split requests, which the shards count once per part (engine/layout/stats.ts). */
-  readonly #splitCommands: BigInt64Array;
+  #splitCommands!: BigInt64Array;
   readonly #clients: Clients;
   readonly #stats: CommandStats;
   readonly #traffic: () => Traffic;
@@ -72,7 +72,9 @@ export class Counters {
     traffic: () => Traffic,
   ) {
     this.#ports = ports;
-    this.#splitCommands = new BigInt64Array(acceptor.memory.buffer, STATS + STAT_COMMANDS, 1);
+    acceptor.follow(() => {
+      this.#splitCommands = new BigInt64Array(acceptor.memory.buffer, STATS + STAT_COMMANDS, 1);
+    });
     this.#clients = clients;
     this.#stats = stats;
     this.#traffic = traffic;

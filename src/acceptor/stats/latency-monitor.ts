@@ -49,8 +49,7 @@ export class LatencyMonitor {
   }
 
   #add(event: string, at: number, ms: number): void {
-    const series = this.#events.get(event) ?? { samples: [], worst: 0 };
-    this.#events.set(event, series);
+    const series = this.#events.getOrInsertComputed(event, () => ({ samples: [], worst: 0 }));
     series.worst = Math.max(series.worst, ms);
     const last = series.samples.at(-1);
     if (last?.at === at) {

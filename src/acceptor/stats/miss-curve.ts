@@ -20,10 +20,7 @@ import {
 import { STAT_CURVE, STAT_HITS, STAT_MISSES } from '../../engine/layout/stats.js';
 import type { Counters } from './counters.js';
 
-/**
- * The first CURVE_COUNTERS counters, hits, misses, and the counters of files, which nodes of older releases do not send.
- * Those of several servers can be added.
- */
+/** The first CURVE_COUNTERS counters, hits, misses, and the counters of files. Those of several servers can be added. */
 export type MissCounts = readonly number[];
 
 export interface MissEstimate {

@@ -4,6 +4,7 @@ import { commandById } from '../../config/commands/table.js';
 import { ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } from '../../engine/layout/batch.js';
 import { spellingOf } from '../../rings/messages/frames.js';
 import type { SlowNote } from '../../rings/messages/slow.js';
+import { toKeep } from '../connection/kept-bytes.js';
 
 /** Redis's limits: arguments per entry, and bytes per argument. */
 export const ARGUMENTS_MAX = 32;
@@ -104,8 +105,8 @@ function shorten(words: readonly SlowWord[], missing: number): (string | Uint8Ar
 function shortenWord(word: SlowWord): string | Uint8Array {
   const rest = (kept: number): string => (word.length > kept ? `... (${word.length - kept} more bytes)` : '');
   const start = startOf(word);
-  if (typeof start === 'string') return start.slice(0, ARGUMENT_MAX) + rest(ARGUMENT_MAX);
+  // An entry outlives its request. A slice, also of a string, would keep all of that alive, and a Buffer its pool.
+  if (typeof start === 'string') return structuredClone(start.slice(0, ARGUMENT_MAX) + rest(ARGUMENT_MAX));
   const kept = start.subarray(0, ARGUMENT_MAX);
-  // This is a copy, because an entry outlives the buffer of its request.
-  return Buffer.concat([kept, Buffer.from(rest(kept.length))]);
+  return toKeep(Buffer.concat([kept, Buffer.from(rest(kept.length))]));
 }

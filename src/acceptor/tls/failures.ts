@@ -60,8 +60,11 @@ export class TlsFailures {
   /** `detail` is the message from OpenSSL or the operating system. */
   note(reason: FailureReason, address: string | undefined, detail?: string): void {
     const now = this.#now();
-    const state = this.#states.get(reason) ?? { count: 0, suppressed: 0, loggedAt: Number.NEGATIVE_INFINITY };
-    this.#states.set(reason, state);
+    const state = this.#states.getOrInsertComputed(reason, () => ({
+      count: 0,
+      suppressed: 0,
+      loggedAt: Number.NEGATIVE_INFINITY,
+    }));
     state.count++;
     if (now - state.loggedAt < QUIET_MS) {
       state.suppressed++;

@@ -1,6 +1,8 @@
 /** Runs the server's side of TLS handshakes, on the acceptor or on an I/O thread, and checks client certificates. */
+
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
+import { rawSocketOf } from '../../base/socket/handle.js';
 import { type FailureReason, reasonOf } from './failures.js';
 import type { TlsSettings } from './settings.js';
 
@@ -19,11 +21,6 @@ export interface Handshake<Secure> {
   readonly limitMs: number;
   /** Called once. After a failure the socket is closed. */
   readonly done: (result: HandshakeResult<Secure>) => void;
-}
-
-/** Node's link from a TLS socket to its raw socket. Matching by address fails once the peer has disconnected. */
-interface WithParent {
-  readonly _parent?: Socket;
 }
 
 export class Handshakes {
@@ -69,7 +66,7 @@ export class Handshakes {
   }
 
   #fail(socket: TLSSocket, failure: HandshakeFailure): void {
-    this.#end((socket as WithParent)._parent, failure);
+    this.#end(rawSocketOf(socket), failure);
     socket.on('error', () => socket.destroy());
     socket.destroy();
   }
@@ -77,8 +74,7 @@ export class Handshakes {
   #finished(socket: TLSSocket, { authClients }: TlsSettings): void {
     const problem = problemWith(socket, authClients);
     if (problem !== undefined) this.#fail(socket, { reason: 'certificate', detail: problem });
-    else if (!this.#end((socket as WithParent)._parent, { socket, isResumed: socket.isSessionReused() }))
-      socket.destroy();
+    else if (!this.#end(rawSocketOf(socket), { socket, isResumed: socket.isSessionReused() })) socket.destroy();
   }
 }
 

@@ -1,8 +1,6 @@
 /**
- * Requests that the acceptor answers itself, such as INFO, PUBLISH, EVAL and BLPOP. Each runs after all earlier
- * requests of its connection have been answered, and later ones wait for it. Transactions and scripts on the fast
- * path may follow each other without waiting (unit-replies.ts), and so may all requests that the log keeps in order.
- * Most requests with keys need not wait for the replies of other groups.
+ * Requests that the acceptor answers itself, such as INFO, PUBLISH, EVAL and BLPOP. Each takes effect after the earlier
+ * requests of its connection, and later ones wait for it. `#waitOf` says what it must wait for.
  *
  * Next: handlers/router.ts. Its `runQuickly` passes PUBLISH to pubsub/quick-publish.ts and EVAL to
  * transactions/eval/quick.ts, its `startQuickly` passes BLPOP to handlers/blocking.ts, and `run` takes the rest.
@@ -21,7 +19,7 @@ import {
   LOCAL_UNROUTED,
 } from '../../engine/layout/connection.js';
 import { type Request, readFrame } from '../../rings/messages/frames.js';
-import { copyBetween } from '../../shards/wasm/copy.js';
+import { copyAcross } from '../../shards/wasm/copy.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import { type Connection, RUNNING_COMMAND, type WaitReason } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
@@ -115,6 +113,17 @@ function isReadInSlices(id: number, argc: number, reason: number): boolean {
   return argc > ARGS_AT_ONCE && (isOwn || reason === LOCAL_ARITY);
 }
 
+/**
+ * What a request must wait for.
+ *
+ *   'dispatch'   the dispatch of staged requests, after which a fast path may take it
+ *   'nothing'    all earlier requests of its connection have been answered
+ *   'its slot'   it may start, since it will take effect after them. Only its reply waits (unit-replies.ts)
+ *   'this node'  this node's part of them. It overlaps with what other groups do
+ *   'replies'    all their replies
+ */
+type Wait = 'dispatch' | 'nothing' | 'its slot' | 'this node' | 'replies';
+
 export class AcceptorRequests {
   readonly #engine: Engine;
   readonly #dispatcher: Dispatcher;
@@ -150,62 +159,82 @@ export class AcceptorRequests {
   /**
    * Takes the request at which the framer has stopped. `hasMore`: further input follows it.
    *
-   * A fast path may answer it at once. Otherwise the connection's staged requests are dispatched, and the request runs
-   * when they have been answered. The connection waits for its reply, so the framer reads nothing behind it. The
-   * request is copied or has a frame of its own, because the framer reuses its buffer.
+   * A fast path may answer it at once. Otherwise the connection waits for its reply, so the framer reads nothing behind
+   * it. The request is then copied or has a frame of its own, because the framer reuses its buffer.
    */
   take(connection: Connection, hasMore: boolean, reason = this.#engine.exports.stoppedReason()): void {
     const { exports } = this.#engine;
-    const frame = exports.stoppedFrame() >>> 0;
-    const isInHeap = exports.stoppedInHeap() !== 0;
-    const mayBeCall = reason === LOCAL_SPREAD && !isInHeap && this.#concernsWaiters(frame);
-    const followsStaged =
-      connection.staged === 0
-        ? reason === LOCAL_COMMAND && this.#dispatcher.hasStaged && this.#startsUnit(frame)
-        : mayBeCall || this.#isPipelined(connection, reason);
-    const kept = followsStaged && !isInHeap ? copyToHeap(this.#engine, frame) : frame;
-    if (!followsStaged || kept === 0) {
-      if (!mayBeCall || !this.#startCall(connection, frame, hasMore))
-        this.#take(connection, frame, isInHeap, hasMore, reason);
-      return;
+    const stopped = exports.stoppedFrame() >>> 0;
+    const isLarge = exports.stoppedInHeap() !== 0;
+    let frame = stopped;
+    let wait = this.#waitOf(connection, reason, frame);
+    const kept = wait !== 'dispatch' ? 0 : isLarge ? frame : copyToHeap(this.#engine, frame);
+    if (kept !== 0) {
+      frame = kept;
+      connection.command.keepFrame(frame);
+      this.#dispatcher.flushStaged();
+      if (connection.closed) return;
+      connection.command.keepFrame(0);
+      wait = this.#waitOf(connection, reason, frame);
     }
-    // Once the staged requests have been dispatched, a fast path may follow them.
-    connection.command.keepFrame(kept);
-    this.#dispatcher.flushStaged();
-    if (connection.closed) return;
-    connection.command.keepFrame(0);
-    if (mayBeCall && this.#startCall(connection, kept, hasMore)) exports.releaseRequest(kept);
-    else this.#take(connection, kept, true, hasMore, reason);
-  }
-
-  #startCall(connection: Connection, frame: number, hasMore: boolean): boolean {
-    return isIdle(connection) && this.#commands.startQuickly(connection, frame, hasMore);
-  }
-
-  #take(connection: Connection, frame: number, isInHeap: boolean, hasMore: boolean, reason: number): void {
-    const { exports } = this.#engine;
-    const followsUnits = connection.units.count !== 0 && connection.logged === 0 && connection.forwarded.count === 0;
-    const mayFollow = (followsUnits || this.#isPipelined(connection, reason)) && connection.isInOrder;
-    const mayBeQuick = reason === LOCAL_COMMAND || reason === LOCAL_LEADERLESS;
-    const isAnswered = (isIdle(connection) || mayFollow) && mayBeQuick && this.#commands.runQuickly(connection, frame);
-    const request = isAnswered ? undefined : this.#read(frame, isInHeap, reason);
+    const isInHeap = isLarge || frame !== stopped;
+    const isTaken =
+      reason === LOCAL_SPREAD
+        ? wait === 'nothing' && !isLarge && this.#startCall(connection, frame, hasMore)
+        : (wait === 'nothing' || wait === 'its slot') && this.#runQuickly(connection, frame, reason);
+    const request = isTaken ? undefined : this.#read(frame, isInHeap, reason);
     if (isInHeap && request?.frame === undefined) exports.releaseRequest(frame);
     if (request === undefined) return;
     connection.command.keepFrame(ownFrame(request));
     if (hasMore || connection.staged !== 0) this.#cork(connection);
     this.#dispatcher.turn();
-    if (connection.closed) return;
-    if (connection.exchanges.length === 0 || (connection.isInOrder && this.#isOrderedByLog(connection, request)))
-      this.#run(connection, request);
-    else this.#runAfterEarlier(connection, request);
+    if (!connection.closed) this.#start(connection, request);
   }
 
-  #runAfterEarlier(connection: Connection, request: AcceptorRequest): void {
-    if (connection.forwarded.count !== 0 && !this.#arePaused && this.#commands.overlapsForwarded(connection, request)) {
-      if (connection.isDoneHere) this.#run(connection, request);
-      else connection.whenDoneHere(() => this.#runAfterEarlier(connection, request));
-      return;
-    }
+  /** `request` is the address of its frame while a fast path may take it. */
+  #waitOf(connection: Connection, reason: number, request: number | AcceptorRequest): Wait {
+    const isFrame = typeof request === 'number';
+    if (isFrame && this.#followsStaged(connection, reason, request)) return 'dispatch';
+    if (connection.staged === 0 && connection.exchanges.length === 0) return 'nothing';
+    if (connection.isInOrder && this.#keepsOrder(connection, reason, request)) return 'its slot';
+    if (isFrame || connection.forwarded.count === 0 || this.#arePaused) return 'replies';
+    if (!this.#commands.overlapsForwarded(connection, request)) return 'replies';
+    return connection.isDoneHere ? 'its slot' : 'this node';
+  }
+
+  /** A unit also follows what other clients have staged before it. */
+  #followsStaged(connection: Connection, reason: number, frame: number): boolean {
+    if (connection.staged === 0)
+      return reason === LOCAL_COMMAND && this.#dispatcher.hasStaged && this.#startsUnit(frame);
+    return (reason === LOCAL_SPREAD && this.#concernsWaiters(frame)) || this.#isPipelined(connection, reason);
+  }
+
+  /** A fast path takes only a request that it can keep in order, so a frame needs no check of its command. */
+  #keepsOrder(connection: Connection, reason: number, request: number | AcceptorRequest): boolean {
+    if (typeof request !== 'number') return this.#isOrderedByLog(connection, request);
+    return followsOnlyUnits(connection) || this.#isPipelined(connection, reason);
+  }
+
+  #startCall(connection: Connection, frame: number, hasMore: boolean): boolean {
+    return this.#concernsWaiters(frame) && this.#commands.startQuickly(connection, frame, hasMore);
+  }
+
+  #runQuickly(connection: Connection, frame: number, reason: number): boolean {
+    return (reason === LOCAL_COMMAND || reason === LOCAL_LEADERLESS) && this.#commands.runQuickly(connection, frame);
+  }
+
+  #start(connection: Connection, request: AcceptorRequest): void {
+    const wait = this.#waitOf(connection, request.reason, request);
+    if (wait === 'replies') this.#runAfterReplies(connection, request);
+    else if (wait !== 'this node') this.#run(connection, request);
+    else
+      connection.whenDoneHere(() => {
+        if (this.#arePaused) this.#runAfterReplies(connection, request);
+        else this.#start(connection, request);
+      });
+  }
+
+  #runAfterReplies(connection: Connection, request: AcceptorRequest): void {
     connection.wait(this.#earlierRequests);
     const run = () => {
       this.#run(connection, request);
@@ -225,7 +254,7 @@ export class AcceptorRequests {
   }
 
   #commandAt(frame: number): Command | undefined {
-    return commandById(this.#engine.halves[(frame + FRAME_COMMAND) >> 1] as number);
+    return commandById(this.#engine.wordAt(frame + FRAME_COMMAND) & 0xffff);
   }
 
   #startsUnit(frame: number): boolean {
@@ -321,9 +350,9 @@ export class AcceptorRequests {
   }
 }
 
-/** Whether all earlier requests of the connection have been answered. */
-function isIdle({ staged, exchanges }: Connection): boolean {
-  return staged === 0 && exchanges.length === 0;
+/** Whether it has units in flight, and nothing in the log or at other groups. */
+function followsOnlyUnits({ units, logged, forwarded }: Connection): boolean {
+  return units.count !== 0 && logged === 0 && forwarded.count === 0;
 }
 
 /** This node's part of a proposed command is done, and those of other groups are not. */
@@ -348,6 +377,6 @@ export function staysFrame(command: Command | undefined): boolean {
 export function copyToHeap(engine: Engine, frame: number): number {
   const size = engine.unsigned[(frame + FRAME_SIZE) >> 2] as number;
   const copy = engine.exports.takeRoom(size) >>> 0;
-  if (copy !== 0) copyBetween(engine, copy, engine, frame, size);
+  if (copy !== 0) copyAcross(engine, copy, engine, frame, size);
   return copy;
 }

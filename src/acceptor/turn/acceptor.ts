@@ -60,7 +60,7 @@ export class Acceptor implements ConnectionHost {
     const { dispatcher } = options;
     this.engine = options.engine;
     this.records = new ConnectionRecords(options.engine);
-    const { usedBytes } = options.engine.exports;
+    const usedBytes = (): number => options.engine.exports.usedBytes();
     this.intake = new Intake({ records: this.records, usedBytes, budget: options.requestBudget });
     this.readAhead = new ReadAhead(options, this.records);
     this.replyBudget = new ReplyBudget(dispatcher.ports, options.outputPause, this.pool, this.readAhead);
@@ -108,6 +108,10 @@ export class Acceptor implements ConnectionHost {
     connection.watch(isPaused);
     if (isPaused) connection.wait(this.#pause);
     else connection.endWait(this.#pause);
+  }
+
+  fellAsleep(connection: Connection): void {
+    this.readAhead.noteAsleep(connection);
   }
 
   readAnswered(connection: Connection): void {

@@ -35,7 +35,13 @@ export class AwaitedReplies {
 
   constructor(options: AwaitedRepliesOptions) {
     this.#options = options;
-    this.#bell = new Doorbell(options.engine.words, DOORBELL);
+    const { engine } = options;
+    this.#bell = new Doorbell(engine.low.words, DOORBELL);
+    engine.follow(() => {
+      // This ends a wait in the old memory. The turn that follows arms the doorbell in the new one.
+      if (this.#isArmed) this.#bell.ring();
+      this.#bell.moveTo(engine.low.words);
+    });
   }
 
   /** Whether shards may send key notes. */

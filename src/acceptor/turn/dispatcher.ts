@@ -91,7 +91,7 @@ export class Dispatcher {
   readonly #delivery: ReplyDelivery;
   readonly #deliver: ReplyDelivery['deliver'];
   /** By shard. They fetch large requests from the acceptor's memory. */
-  readonly #loaders: readonly Loader[];
+  #loaders: readonly Loader[] = [];
   #isScheduled = false;
   /** How many calls of `turn` are running. */
   #turns = 0;
@@ -113,7 +113,9 @@ export class Dispatcher {
   constructor({ engine, ports, gatherer, dispatch, now, onInternal }: DispatcherOptions) {
     this.#engine = engine;
     this.ports = ports;
-    this.#loaders = ports.map((port) => new Loader(port.engine, [engine.memory]));
+    engine.follow(() => {
+      this.#loaders = ports.map((port) => new Loader(port.engine, [engine.memory]));
+    });
     this.gatherer = gatherer;
     this.dispatch = dispatch;
     this.usesRings = dispatch === 'ring';
@@ -231,9 +233,9 @@ export class Dispatcher {
   }
 
   #sendStaged(port: ShardPort): void {
-    const { exports, bytes } = this.#engine;
+    const { exports, low } = this.#engine;
     this.ringTurns++;
-    port.send(bytes, exports.areaStart(port.shard) >>> 0, exports.areaNext(port.shard) >>> 0);
+    port.send(low.bytes, exports.areaStart(port.shard) >>> 0, exports.areaNext(port.shard) >>> 0);
     exports.emptyArea(port.shard);
     port.publish();
     if (!port.hasBacklog) return;
@@ -248,7 +250,7 @@ export class Dispatcher {
       this.directTurns++;
       const start = exports.areaStart(port.shard) >>> 0;
       const length = (exports.areaNext(port.shard) >>> 0) - start;
-      copyBetween(port.engine, DIRECT_IN, this.#engine, start, length);
+      copyBetween(port.engine.low, DIRECT_IN, this.#engine.low, start, length);
       port.direct.execute(length, nowMs, this.#deliver, this.onFailure);
       exports.emptyArea(port.shard);
     }

@@ -130,8 +130,10 @@ export class FramerStops {
 
   /** Joins the further replies to this read in one write, because a write costs more than answering a request. */
   #cork(connection: Connection): void {
-    if (!this.#isCorked) connection.socket.cork?.();
+    if (this.#isCorked) return;
     this.#isCorked = true;
+    connection.output.noteCork(true);
+    connection.socket.cork?.();
   }
 
   endRead(connection: Connection): void {
@@ -140,6 +142,7 @@ export class FramerStops {
       // The replies to the read's last requests join the write too, unless they would come later anyway.
       if (connection.staged !== 0 && dispatcher.log === undefined && !dispatcher.usesRings) dispatcher.flushStaged();
       connection.socket.uncork?.();
+      connection.output.noteCork(false);
     }
     this.#isCorked = false;
     this.#count = 0;
@@ -153,8 +156,10 @@ export class FramerStops {
   }
 
   #park(connection: Connection, shard: number): void {
-    const waiter = this.parked.get(connection) ?? new ShardWaiter(() => connection.endWait(this.#lockedShard));
-    this.parked.set(connection, waiter);
+    const waiter = this.parked.getOrInsertComputed(
+      connection,
+      () => new ShardWaiter(() => connection.endWait(this.#lockedShard)),
+    );
     // Pending input, even if empty, is framed when the wait ends, and keeps a half-closed connection open.
     connection.unframed.append();
     connection.wait(this.#lockedShard);

@@ -49,15 +49,15 @@ const UNBROKEN_BYTES = 1024;
 const STOPPED = 0;
 
 export class Input {
-  /** The engine's read buffer, which all clients share. It is free again when `received` returns. */
-  readonly readBuffer: Uint8Array;
+  /** The engine's read buffer, which all clients share. It is free again when `received` returns. Do not keep it. */
+  readBuffer!: Uint8Array;
   /** A feature adds a check here while it is on. The checks run before any input is framed. */
   readonly checks = new Set<() => void>();
   readonly scripts: ScriptIntake;
   readonly stops: FramerStops;
   /** The address of `readBuffer`, cached because V8 does not inline `byteOffset`. */
   readonly #readStart: number;
-  readonly #readWords: BigInt64Array;
+  #readWords!: BigInt64Array;
   #socketBuffer: WordViews | undefined;
   readonly #engine: Engine;
   readonly #owner: Owner;
@@ -87,11 +87,13 @@ export class Input {
     this.#units = owner.units;
     this.#replyBudget = owner.replyBudget;
     this.#readStart = engine.exports.readBuffer() >>> 0;
-    this.readBuffer = new Uint8Array(engine.memory.buffer, this.#readStart, READ_BYTES);
-    this.#readWords = new BigInt64Array(engine.memory.buffer, this.#readStart, READ_BYTES / 8);
+    engine.follow(() => {
+      this.readBuffer = new Uint8Array(engine.memory.buffer, this.#readStart, READ_BYTES);
+      this.#readWords = new BigInt64Array(engine.memory.buffer, this.#readStart, READ_BYTES / 8);
+    });
     this.stops = new FramerStops(options, owner);
     this.#pendingInput = new PendingInput({
-      readBuffer: this.readBuffer,
+      input: this,
       order: dispatcher.order,
       readAhead: owner.readAhead,
       frame: (connection, length) => this.#frame(connection, length),
@@ -245,7 +247,8 @@ export class Input {
 
   /** Like `frameResp`, but the framer gathers consecutive messages to one channel, which are then published. */
   #framePublishes(connection: Connection, record: number, start: number, end: number, replies: number): number {
-    const { exports, unsigned } = this.#engine;
+    const { exports } = this.#engine;
+    const { unsigned } = this.#engine.low;
     // The replies to gathered messages bypass the connection's queue, so no other request may be in flight.
     const isNext = connection.staged === 0 && connection.exchanges.length === 0;
     unsigned[(DIRECT_IN + PUBLISH_COMMAND) >> 2] = isNext ? this.#commands.gathered(connection) : 0;

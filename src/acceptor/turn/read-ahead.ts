@@ -9,6 +9,9 @@
  * At a limit, the server stops reading from a client but keeps it connected, because it may only have paused.
  * clients/clients.ts closes it if it takes no reply in time.
  *
+ * A client that waits for a key is read without delay, or it could take an element after it has gone. For the same
+ * reason it is closed at a limit.
+ *
  * Next: connection/pending-input.ts keeps the input.
  */
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
@@ -35,6 +38,8 @@ export interface ReadAheadOptions {
   readonly inputTotalLimit: () => number;
   /** Called when a client that takes no replies closes, with requests that have not run. */
   readonly onLostInput: (connection: Connection) => void;
+  /** Must close a client that waits for a key, and can no longer be read. */
+  readonly onBlockedAtLimit: (connection: Connection, limit: InputLimit) => void;
 }
 
 interface Stall {
@@ -66,17 +71,22 @@ export class ReadAhead {
   /** Call for a client that may have begun to wait for the server, while the server waits for it. */
   note(connection: Connection): void {
     if (this.#stalls.has(connection) || !isStuck(connection)) return;
-    // Other nodes and in-process clients read while they write, so they cannot deadlock.
-    if (connection.hops !== 0 || connection.socket.inProcess === true) return;
+    if (!isOrdinary(connection)) return;
     if ((this.#records.flags(connection) & CONN_AUTHENTICATED) === 0) return;
     this.#stalls.set(connection, { taken: takenBy(connection), since: this.#ticks, allowed: 0, seen: 0 });
     this.#timer ??= setInterval(() => this.tick(), TICK_MS).unref();
+  }
+
+  /** Call when a client with pending input begins to wait for a key. That input may have paused its socket. */
+  noteAsleep(connection: Connection): void {
+    if (!hasShortInput(connection) && this.hasRoom(connection)) connection.readOn();
   }
 
   /** Call periodically with the active clients, to find those whose command waits for them to read. */
   *noteAll(clients: Iterable<{ readonly connection: Connection }>): Steps<void> {
     for (const { connection } of clients) {
       this.note(connection);
+      connection.unframed.unpool();
       yield;
     }
     if (this.total.bytes !== 0 || this.#peakBytes < COLLECTED_BYTES) return;
@@ -91,13 +101,28 @@ export class ReadAhead {
 
   /** Whether a waiting connection may be read beyond its first read. */
   hasRoom(connection: Connection): boolean {
+    if (connection.command.isAsleep && isOrdinary(connection)) return this.#hasRoomAsleep(connection);
     const allowed = this.#stalls.get(connection)?.allowed ?? 0;
     return connection.unframed.bytes < allowed && this.total.bytes < this.#options.inputTotalLimit();
   }
 
+  #hasRoomAsleep(connection: Connection): boolean {
+    this.#peakBytes = Math.max(this.#peakBytes, this.total.bytes);
+    const limit = this.#reachedLimit(connection);
+    if (limit === undefined) return true;
+    // The caller may be framing the client's input.
+    queueMicrotask(() => {
+      if (connection.command.isAsleep && !connection.closed) this.#options.onBlockedAtLimit(connection, limit);
+    });
+    return false;
+  }
+
   /** The limit because of which a client is not read. */
   limitOf(connection: Connection): InputLimit | undefined {
-    if (!this.#stalls.has(connection) || hasShortInput(connection)) return undefined;
+    return this.#stalls.has(connection) && !hasShortInput(connection) ? this.#reachedLimit(connection) : undefined;
+  }
+
+  #reachedLimit(connection: Connection): InputLimit | undefined {
     if (connection.unframed.bytes >= this.#options.inputLimit()) return 'client-query-buffer-limit';
     return this.total.bytes >= this.#options.inputTotalLimit() ? 'client-query-buffer-total' : undefined;
   }
@@ -153,6 +178,11 @@ export class ReadAhead {
     this.#stalls.delete(connection);
     if (allowed !== 0) connection.watch(false);
   }
+}
+
+/** Other nodes and in-process clients read while they write, so they cannot deadlock. They also announce their end. */
+function isOrdinary({ hops, socket }: Connection): boolean {
+  return hops === 0 && socket.inProcess !== true;
 }
 
 /** No limit stops the reading of less than one chunk. */

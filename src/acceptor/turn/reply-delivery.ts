@@ -67,7 +67,7 @@ export class ReplyDelivery {
   };
 
   #route(port: ShardView, record: number): void {
-    const { unsigned, halves } = port.engine;
+    const { bytes, unsigned, halves } = port.engine.low;
     const id = unsigned[(record + REPLY_CONNECTION) >> 2] as number;
     const exchangeId = unsigned[(record + REPLY_EXCHANGE) >> 2] as number;
     const flags = halves[(record + REPLY_FLAGS) >> 1] as number;
@@ -82,11 +82,11 @@ export class ReplyDelivery {
     connection?.noteReplies(count, end - start, references);
     const hasWholeReplies = connection !== undefined && count !== 0 && !connection.isAmidReply;
     if (hasWholeReplies && connection.exchanges.length === 0 && references.length === 0) {
-      if (!connection.replyMode.muted) connection.sendBytes(port.engine.bytes, start, end);
+      if (!connection.replyMode.muted) connection.sendBytes(bytes, start, end);
       connection.noteDelivered(exchangeId, count, last);
       return;
     }
-    const part: Part = { shard: port.shard, from: port.engine.bytes, start, end, references };
+    const part: Part = { shard: port.shard, from: bytes, start, end, references };
     if (id === INTERNAL) {
       const isPart = (flags & REPLY_PART) !== 0;
       this.#options.onInternal({

@@ -35,7 +35,7 @@ export interface ScriptIntakeOptions {
 export class ScriptIntake {
   readonly #options: ScriptIntakeOptions;
   /** KEPT_BYTES for each kept read, in the engine's memory. */
-  readonly #keptWords: BigInt64Array;
+  #keptWords!: BigInt64Array;
   readonly #keptAddress: number;
   /** The objects are reused. The first `keptReads` are in use. */
   readonly #kept: ScriptInput[] = [];
@@ -43,10 +43,12 @@ export class ScriptIntake {
   #isScheduled = false;
 
   constructor(options: ScriptIntakeOptions) {
-    const { exports, memory } = options.engine;
+    const { engine } = options;
     this.#options = options;
-    this.#keptAddress = exports.takeRoom(KEPT_READS_MAX * KEPT_BYTES) >>> 0;
-    this.#keptWords = new BigInt64Array(memory.buffer, this.#keptAddress, (KEPT_READS_MAX * KEPT_BYTES) / 8);
+    this.#keptAddress = engine.exports.takeRoom(KEPT_READS_MAX * KEPT_BYTES) >>> 0;
+    engine.follow(() => {
+      this.#keptWords = new BigInt64Array(engine.memory.buffer, this.#keptAddress, (KEPT_READS_MAX * KEPT_BYTES) / 8);
+    });
   }
 
   /** Keeps a read from the byte offset `at` of `words`, or returns false. The read buffer must be free. */

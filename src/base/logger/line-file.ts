@@ -2,7 +2,7 @@
  * The server log's output file. Writes are synchronous, as in Redis: lines are rare, and the last ones before a crash
  * matter most. Write errors never stop the server.
  */
-import { closeSync, openSync, writeSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, statSync, writeSync } from 'node:fs';
 import { sleepThread } from '../system/sleep.js';
 
 const STANDARD_OUTPUT = 1;
@@ -25,6 +25,7 @@ export class LineFile {
   }
 
   write(line: string): void {
+    this.#followRotation();
     const bytes = Buffer.from(line);
     const wasStuck = this.#waiting.length !== 0;
     if (this.#waiting.length + bytes.length > MAX_WAITING_BYTES) this.#flush(0);
@@ -45,12 +46,21 @@ export class LineFile {
     }
   }
 
-  /** Reopens the file after log rotation. On failure, throws and keeps the old one. */
-  reopen(): void {
-    if (this.#path === '') return;
-    const fd = openSync(this.#path, 'a');
-    closeSync(this.#fd);
-    this.#fd = fd;
+  /**
+   * Opens the path again if it names another file by now, or none: logrotate's usual rules for Redis rename the file,
+   * and send no signal. The descriptor stays open between lines, because the process may run out of them.
+   */
+  #followRotation(): void {
+    if (this.#path === '' || this.#fd === -1) return;
+    try {
+      const [named, open] = [statSync(this.#path, { throwIfNoEntry: false }), fstatSync(this.#fd)];
+      if (named?.ino === open.ino && named.dev === open.dev) return;
+      const fd = openSync(this.#path, 'a');
+      closeSync(this.#fd);
+      this.#fd = fd;
+    } catch {
+      // The line goes to the old file, and the next line tries again.
+    }
   }
 
   /** Standard output stays open. */

@@ -103,11 +103,6 @@ export class Logger {
     this.#write(this.#lineOf({ level, timeMs: this.#now(), pid: this.#pid, message, fields: all }));
   }
 
-  /** Reopens the file after log rotation. Throws on failure. */
-  reopen(): void {
-    this.#file?.reopen();
-  }
-
   /** Flushes and closes the file. Standard output stays open. */
   close(): void {
     this.#file?.close();

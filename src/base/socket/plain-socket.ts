@@ -1,17 +1,15 @@
 /**
- * The last step of a reply: a TCP socket whose writes bypass Node's streams (handle-write.ts). A stream write allocates
+ * The last step of a reply: a TCP socket whose writes bypass Node's streams (handle.ts). A stream write allocates
  * several objects and costs 1.5 microseconds, a third as much as the system call. Most writes complete synchronously
  * and need none of that. While a write is pending in the handle, later ones queue in the stream.
  */
 import type { Socket } from 'node:net';
+import { IS_CURRENT_NODE } from '../system/runtime.js';
 import type { ClientSocket } from './client-socket.js';
-import { type Handle, handleWriter, learnFrom, type WriteRequest } from './handle-write.js';
-
-/** `_handle` is undocumented and may be missing. It is null once the socket is closed. */
-type SocketWithHandle = Socket & { readonly _handle?: Handle | null; readonly path?: string };
+import { type Handle, handleOf, type WriteRequest } from './handle.js';
 
 export class PlainSocket implements ClientSocket {
-  readonly #socket: SocketWithHandle;
+  readonly #socket: Socket & Pick<ClientSocket, 'path'>;
   readonly #onDrain: (() => void)[] = [];
   /** Size of the pending direct write, or 0. */
   #pendingBytes = 0;
@@ -19,12 +17,12 @@ export class PlainSocket implements ClientSocket {
   #streamOnly = false;
   /** The stream may still have buffered bytes. */
   #streamHolds = false;
-  /** Undefined once closed. Cached because the socket's getter costs as much as the rest of `write`. */
+  /** Undefined if it takes no direct writes. Cached because the socket's getter costs as much as the rest of `write`. */
   #handle: Handle | undefined;
 
   constructor(socket: Socket) {
-    this.#socket = socket as SocketWithHandle;
-    this.#handle = this.#socket._handle ?? undefined;
+    this.#socket = socket;
+    this.#handle = IS_CURRENT_NODE ? handleOf(socket) : undefined;
     socket.on('drain', () => this.#drained());
     socket.on('close', () => {
       this.#handle = undefined;
@@ -52,7 +50,7 @@ export class PlainSocket implements ClientSocket {
   }
 
   get fd(): number | undefined {
-    return this.#socket._handle?.fd;
+    return handleOf(this.#socket)?.fd;
   }
 
   get bytesWritten(): number {
@@ -75,12 +73,7 @@ export class PlainSocket implements ClientSocket {
     if (taken !== undefined || this.#streamOnly || handle === undefined || this.writableLength !== 0) {
       return this.#writeToStream(bytes, taken);
     }
-    const writeTo = handleWriter();
-    if (writeTo === undefined) {
-      learnFrom(handle);
-      return this.#writeToStream(bytes);
-    }
-    const outcome = writeTo(handle, bytes);
+    const outcome = handle.writeBuffer(null, bytes);
     if (outcome === 0) return true;
     if (typeof outcome === 'number') this.#socket.destroy();
     else this.#keep(outcome, bytes);

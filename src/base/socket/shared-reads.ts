@@ -1,7 +1,9 @@
 /** Reading a socket straight into shared memory. Node.js does not promise that, so each process tests it first. */
+
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { RUNTIME } from '../system/runtime.js';
+import { type Handle, handleOf } from './handle.js';
 import { takeOver } from './take-over.js';
 
 const UNSHARED: PropertyDescriptor = { value: new ArrayBuffer(0) };
@@ -9,11 +11,6 @@ const UNSHARED: PropertyDescriptor = { value: new ArrayBuffer(0) };
 const SENT = Buffer.from('abc');
 /** Ends the test if the runtime neither reads nor fails. */
 const LIMIT_MS = 2000;
-
-/** Node's undocumented handle, whose `onread` it calls for each read. */
-interface WithHandle {
-  readonly _handle: { onread: (...args: unknown[]) => unknown };
-}
 
 /**
  * Prepares a view of shared memory for `onread`. Node.js 26 asks `view.buffer` whether it is detached, which throws for a
@@ -73,7 +70,7 @@ function readShared(accepted: Socket, done: (works: boolean) => void): Socket {
     return accepted;
   }
   // An exception in Node's own part of a read would otherwise end the process.
-  const handle = (socket as Socket & WithHandle)._handle;
+  const handle = handleOf(socket) as Handle;
   const { onread } = handle;
   handle.onread = (...args) => {
     try {

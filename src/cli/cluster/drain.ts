@@ -1,8 +1,9 @@
 /** Waits until the cluster does without a node, and shows progress. Draining does not depend on this wait. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { GroupDocument, GroupsDocument } from '../../coordinator/partition/document.js';
+import { isAcceptor } from '../../rings/messages/registers.js';
 import { TransientError } from '../transfer/link-errors.js';
-import type { Target } from './ask.js';
+import { askStatus, type Target } from './ask.js';
 import { askGroups, isDissolving, targetsOf } from './groups.js';
 import { count } from './show.js';
 import { isRunning, moveText } from './show-groups.js';
@@ -23,8 +24,9 @@ export async function untilDrained(
   let line = 'no node answers';
   let drainingAt = performance.now();
   for (const end = drainingAt + (waitMs || Number.POSITIVE_INFINITY); performance.now() < end; await after(POLL_MS)) {
-    const document = await firstAnswer(targets);
-    if (document === undefined) continue;
+    const answer = await firstAnswer(targets);
+    if (answer === undefined) continue;
+    const { document, asked } = answer;
     const own = document.groups.filter(({ nodes }) => nodes.some((node) => node.name === name));
     const group =
       own.find((one) => one.bins.length !== 0 && isDissolving(one)) ??
@@ -32,7 +34,11 @@ export async function untilDrained(
       own[0];
     // The node itself may know of its group's end before the others do.
     const isOthers = document.groups.some(({ id }) => id === document.group);
-    if (group === undefined && isOthers) return;
+    if (group === undefined && isOthers) {
+      if (!(await mayBeAcceptor(asked, document, name))) return;
+      line = 'the leaderless database is being copied to the other nodes';
+      show(line);
+    }
     targets = [
       ...targetsOf(document.groups, target).filter((one) => one.name !== name && one.group === undefined),
       target,
@@ -46,10 +52,21 @@ export async function untilDrained(
   throw new TransientError(line);
 }
 
-async function firstAnswer(targets: readonly Target[]): Promise<GroupsDocument | undefined> {
+/** The acceptors change only after the group has removed the node, and may need it until then. */
+async function mayBeAcceptor(asked: Target, { isOneGroup }: GroupsDocument, name: string): Promise<boolean> {
+  if (isOneGroup !== true) return false;
+  return askStatus(asked, ANSWER_MS).then(
+    ({ paxos }) => isAcceptor(paxos, name),
+    (error: unknown) => (error instanceof TransientError ? true : Promise.reject(error)),
+  );
+}
+
+async function firstAnswer(
+  targets: readonly Target[],
+): Promise<{ document: GroupsDocument; asked: Target } | undefined> {
   for (const target of targets) {
     const document = await askGroups(target, ANSWER_MS).catch(() => undefined);
-    if (document?.doubt === '') return document;
+    if (document?.doubt === '') return { document, asked: target };
   }
   return undefined;
 }

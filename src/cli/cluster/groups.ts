@@ -5,21 +5,10 @@ import { hostPortOf } from '../../rings/messages/client-address.js';
 import { Refusal } from '../transfer/link-errors.js';
 import { ask, documentIn, type Target } from './ask.js';
 
-/** Undefined if the cluster is not partitioned, or the node's release or the user's rights do not tell. */
+/** Undefined if the cluster is not partitioned, or the user's rights do not tell. */
 export async function askGroups(target: Target, timeoutMs?: number): Promise<GroupsDocument | undefined> {
   try {
-    const document = await ask(
-      target,
-      ['GROUP', 'STATUS'],
-      (reply) => documentIn<GroupsDocument>(reply, 'groups'),
-      timeoutMs,
-    );
-    // Earlier releases leave these fields out.
-    const groups = document.groups.map((group) => ({
-      ...{ reach: group.isUp ? 'up' : 'unknown', isMeasured: true },
-      ...group,
-    }));
-    return { ...{ isGathering: false, doubt: '' }, ...document, groups };
+    return await ask(target, ['GROUP', 'STATUS'], (reply) => documentIn<GroupsDocument>(reply, 'groups'), timeoutMs);
   } catch (error) {
     if (error instanceof Refusal) return undefined;
     throw error;

@@ -123,7 +123,9 @@ function createProgram(
       const options = self.opts<ChangeOptions>();
       report(async ({ out, progress }) => {
         const target = targetOf(options);
-        const later = await askChange(target, wordsOf(given as string[], options), timeoutMs);
+        const words = wordsOf(given as string[], options);
+        const later = await askChange(target, words, timeoutMs);
+        if (later !== '' && words[1] === 'REMOVE') throw new Error(later);
         if (later !== '') {
           progress?.(`${later}, also if this command is interrupted\n`);
           await untilVoter(target, given[0] as string, (line) => progress?.(`\r${line}\x1b[K`));

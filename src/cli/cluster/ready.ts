@@ -3,6 +3,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import type { GroupDocument, GroupsDocument } from '../../coordinator/partition/document.js';
 import type { ClusterDocument } from '../../coordinator/topology/document.js';
 import { hostPortOf } from '../../rings/messages/client-address.js';
+import type { PaxosStatus } from '../../rings/messages/registers.js';
 import { TransientError } from '../transfer/link-errors.js';
 import { ask, askStatus, type Target } from './ask.js';
 import { askGroups, nodeNamesOf, targetsOf } from './groups.js';
@@ -58,17 +59,29 @@ async function readyCluster(target: Target, timeoutMs: number, { isSettled }: Wa
     (leading && (await askGroups({ ...target, ...hostPortOf(leading.clientAddress) }, timeoutMs)));
   if (document === undefined) return { leader, nodes: nodes.length };
   checkGroups(document, isSettled);
-  await Promise.all(
+  const members = await Promise.all(
     targetsOf(document.groups, target).map(async (member) => {
-      await readyNode(member, timeoutMs);
-      if (member.group !== undefined) return;
+      const status = await readyNode(member, timeoutMs);
+      if (member.group !== undefined) return status;
       const own = await askGroups(member, timeoutMs);
       if (own === undefined || ownersOf(own, isSettled) !== ownersOf(document, isSettled))
         throw new TransientError(`node ${member.name} has another map of the cluster`);
       checkGroups(own, isSettled);
+      return status;
     }),
   );
+  // Otherwise there is no leaderless database, or the nodes are still being restarted with the option.
+  if (members.every(({ paxos }) => paxos !== undefined)) members.forEach(checkAcceptors);
   return { leader, nodes: nodeNamesOf(document).length, groups: document.groups.length };
+}
+
+/** The acceptors follow the voters. Until they have, the leaderless database may depend on the founder alone. */
+function checkAcceptors({ node, nodes, paxos }: ClusterDocument): void {
+  const { acceptors, nextAcceptors, problem } = paxos as PaxosStatus;
+  if (problem !== '') throw new TransientError(`node ${node} can't serve the leaderless database: ${problem}`);
+  const voters = nodes.flatMap(({ name, role, isNominee }) => (role !== 'learner' || isNominee ? name : []));
+  if (nextAcceptors.length !== 0 || String(acceptors.toSorted()) !== String(voters.toSorted()))
+    throw new TransientError('the leaderless database is being copied to other acceptors');
 }
 
 /** What all nodes must agree on. */

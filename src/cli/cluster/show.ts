@@ -60,7 +60,7 @@ export function statusText(document: ClusterDocument, tooSmall: readonly string[
   return `${lines.join('\n')}\n`;
 }
 
-/** Nothing for a majority. Nodes of earlier releases report no quorum. */
+/** Nothing for a majority. */
 function quorumLines({ quorum }: Partial<ClusterDocument>): string[] {
   if (!quorum?.chosen) return [];
   return [`write quorum ${quorum.chosen}: a write needs ${quorum.write} of the voters, an election ${quorum.election}`];

@@ -3,7 +3,9 @@
  * that no start gets past (docs/operate/repair.md). Exit codes: 0 success, 1 the log or entry is unsuitable, 2 usage
  * error.
  */
+
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
+import { asBuffer } from '../../base/system/bytes.js';
 import { ENTRY_COMMANDS, ENTRY_MEMBERSHIP, type Entry } from '../../consensus/raft/entry.js';
 import { readEntryHead } from '../../rings/messages/log-entry.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
@@ -128,7 +130,7 @@ function* skip(log: StoppedLog, index: number, { request, yes }: SkipOptions): G
 
 function writesOf({ kind, data }: Entry): EntryRequests | undefined {
   if (kind !== ENTRY_COMMANDS) return undefined;
-  const requests = requestsOf(Buffer.from(data.buffer, data.byteOffset, data.length));
+  const requests = requestsOf(asBuffer(data));
   return requests?.lines.length === 0 ? undefined : requests;
 }
 

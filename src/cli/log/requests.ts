@@ -4,6 +4,7 @@
  */
 
 import { atOnce } from '../../acceptor/scheduling/slices.js';
+import { asBuffer } from '../../base/system/bytes.js';
 import { commandById, commandId } from '../../config/commands/table.js';
 import { textOfBytes } from '../../config/text/byte-text.js';
 import { quoteIfNeeded } from '../../config/text/words.js';
@@ -164,7 +165,7 @@ function linesOfPart(record: UnitRecord, sources: ReadonlyMap<string, string>): 
   if (record[0] === RESULT) return writesIn(Buffer.from(record[2]), 0, record[2].length).map(({ line }) => line);
   if (record[0] !== FRAMES) return [];
   const [, database, , bytes] = record;
-  const frames = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const frames = asBuffer(bytes);
   const lines: string[] = [];
   for (let at = 0; at < frames.length; at += frames.readUInt32LE(at + FRAME_SIZE))
     lines.push(lineOfFrame(frames, at, database));

@@ -3,7 +3,6 @@
  * not start or save, 2 usage error, 126 the command cannot be run, 127 it was not found.
  */
 import { mkdirSync } from 'node:fs';
-import { setImmediate } from 'node:timers/promises';
 import { ConfigError } from '../../config/index.js';
 import { createServer, type EmbeddedServer } from '../../library/embed/create-server.js';
 import { replacementNotice, variablesOf, withoutKept } from '../../library/embed/variables.js';
@@ -62,15 +61,15 @@ async function run({ options, command }: RunArguments): Promise<number> {
   return code === 0 && !isSaved ? EXIT_RUNTIME : code;
 }
 
-/** Resolves to false if the last save has failed, which a server reports by a process warning. */
-async function close(server: EmbeddedServer): Promise<boolean> {
-  let isSaved = true;
-  process.on('warning', ({ name }) => {
-    if (name === 'RingshardWarning') isSaved = false;
-  });
-  await server.close();
-  await setImmediate();
-  return isSaved;
+/** Resolves to false if the last save has failed. */
+function close(server: EmbeddedServer): Promise<boolean> {
+  return server.close().then(
+    () => true,
+    (error: Error) => {
+      complain(error.message);
+      return false;
+    },
+  );
 }
 
 function complain(message: string): void {

@@ -1,4 +1,4 @@
-/** The signals that ask a command to stop. */
+/** The signals that ask a command to stop, and those that must not harm it. */
 import { performance } from 'node:perf_hooks';
 import { mayGetSignalsOfNpm } from '../npm-start.js';
 
@@ -13,10 +13,20 @@ export const STOP_SIGNALS: readonly NodeJS.Signals[] =
   process.platform === 'win32' ? ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] : ['SIGINT', 'SIGTERM'];
 
 /**
+ * These signals mean nothing here, but people send them to make a daemon reopen its log. Without a listener, SIGUSR1
+ * opens Node's debugger, which asks for no password, and the others end the process.
+ */
+const IGNORED_SIGNALS: readonly NodeJS.Signals[] = ['SIGUSR1', 'SIGUSR2', 'SIGALRM', 'SIGVTALRM', 'SIGIO', 'SIGSTKFLT'];
+
+export function ignoreStraySignals(): void {
+  for (const signal of IGNORED_SIGNALS) process.on(signal, () => {});
+}
+
+/**
  * Calls `handler` once for each request to stop. A terminal or systemd signals both npm and this process, which then gets
  * npm's copy too. Returns a function that removes the handler.
  */
-export function onStopSignal(handler: (signal: NodeJS.Signals) => void): () => void {
+export function onStopSignal(handler: (signal: NodeJS.Signals) => void, signals = STOP_SIGNALS): () => void {
   let awaitsCopy: { readonly signal: NodeJS.Signals; readonly since: number } | undefined;
   const listener = (signal: NodeJS.Signals): void => {
     const now = performance.now();
@@ -24,9 +34,9 @@ export function onStopSignal(handler: (signal: NodeJS.Signals) => void): () => v
     awaitsCopy = !isCopy && mayGetSignalsOfNpm() ? { signal, since: now } : undefined;
     if (!isCopy) handler(signal);
   };
-  for (const signal of STOP_SIGNALS) process.on(signal, listener);
+  for (const signal of signals) process.on(signal, listener);
   return () => {
-    for (const signal of STOP_SIGNALS) process.off(signal, listener);
+    for (const signal of signals) process.off(signal, listener);
   };
 }
 

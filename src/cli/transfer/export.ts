@@ -3,6 +3,7 @@
 import { chmodSync, realpathSync, statSync } from 'node:fs';
 import { NewFile, temporaryName } from '../../base/files/new-file.js';
 import { auxOfIndexes } from '../../coordinator/search/stored.js';
+import { RUN_FIELD } from '../../lifecycle/snapshot/load/head.js';
 import { type Element, readElements, writeElements } from '../../lifecycle/snapshot/rdb/elements.js';
 import { Encoder } from '../../lifecycle/snapshot/rdb/encoder.js';
 import { type ExactKey, writeRecords } from '../../lifecycle/snapshot/rdb/snapshot-key.js';
@@ -10,9 +11,9 @@ import { countIndexes, describeCounts } from '../../lifecycle/snapshot/rdb/types
 import type { Engine } from '../../shards/wasm/engine.js';
 import { VERSION } from '../../version.js';
 import { ownValueName } from './fit.js';
+import type { LiveSource } from './live-source.js';
 import type { Omissions } from './omissions.js';
 import { SeenKeys } from './seen-keys.js';
-import type { ServerSource } from './server-source.js';
 import { newCodec, type Survey } from './source.js';
 
 /** Who must be able to load the file. `redis-json` is a Redis or Valkey that has the JSON type. */
@@ -34,7 +35,7 @@ interface Exported {
 
 /** An existing file is replaced only once the new one is complete. */
 export async function exportKeys(
-  source: ServerSource,
+  source: LiveSource,
   { libraries, indexes }: Survey,
   path: string,
   { reader, omissions, onKeys }: ExportOptions,
@@ -44,7 +45,7 @@ export async function exportKeys(
     const name = isPayload ? ownValueName(value) : undefined;
     if (name === undefined) return true;
     if (reader === 'ringshard') own[name] = (own[name] ?? 0) + 1;
-    else omissions.key(name);
+    else omissions.needlessKey(name);
     return reader === 'ringshard';
   };
   // The final rename would replace a pipe, a device or a link itself.
@@ -59,8 +60,9 @@ export async function exportKeys(
     const engine = newCodec();
     const encoder = new Encoder(engine, (piece, position) => file.write(piece, position));
     const aux = { 'ringshard-ver': VERSION, 'redis-bits': '64', ctime: String(Math.floor(Date.now() / 1000)) };
-    if (reader !== 'ringshard') omissions.add(countIndexes(indexes.length));
-    encoder.begin({ ...aux, ...auxOfIndexes(reader === 'ringshard' ? indexes : []) });
+    const runId = (await source.links[0]?.info('server'))?.get('run_id') ?? '';
+    if (reader !== 'ringshard') omissions.needless(countIndexes(indexes.length));
+    encoder.begin({ ...aux, [RUN_FIELD]: runId, ...auxOfIndexes(reader === 'ringshard' ? indexes : []) });
     encoder.addLibraries(libraries);
     const addPart = partCollector(engine, encoder);
     for await (const keys of source.read({
@@ -73,6 +75,7 @@ export async function exportKeys(
       for (const key of keys) if (key.type !== undefined) addPart(key);
       onKeys(encoder.keys);
     }
+    omissions.assertAllowed();
     encoder.end();
     file.finish();
     return { keys: encoder.keys, own, version: engine.exports.codecVersion() };

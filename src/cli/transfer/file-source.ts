@@ -57,7 +57,7 @@ export class FileSource implements Source {
     }
     const { skipped, libraries, aux } = last as Decoder;
     const definitions = { indexes: indexesOfAux(aux), hasForeignIndexes: MODULE_FIELD in skipped };
-    return { unsupported: skipped, databases: [...databases], libraries, ...definitions, keys, aux };
+    return { unsupported: skipped, databases: [...databases], libraries, unlisted: [], ...definitions, keys, aux };
   }
 
   *requests(target: Target): Generator<Requests> {

@@ -1,4 +1,5 @@
 /** Fits records to what a destination can store, and counts the rest. */
+import { randomUUID } from 'node:crypto';
 import { lacksCommand } from '../../acceptor/clients/in-process/cache-entry.js';
 import { isRedisModuleValue, JSON_TYPE_NAME, moduleTypeOf } from '../../config/commands/module-types.js';
 import { RDB_MODULE } from '../../engine/layout/rdb.js';
@@ -7,6 +8,7 @@ import { ENCODED_HEADER, ENCODED_IS_VALUELESS, ENCODED_STALE_MS } from '../../en
 import { type FileRecords, filterRecords, recordKey } from '../../lifecycle/snapshot/rdb/file-records.js';
 import { STALE, TOKEN_SENT } from '../../lifecycle/snapshot/rdb/snapshot-key.js';
 import type { Engine } from '../../shards/wasm/engine.js';
+import { leaderlessOf } from './keyspace.js';
 import type { Link } from './link.js';
 import type { Omissions } from './omissions.js';
 
@@ -16,6 +18,9 @@ export interface Abilities {
   /** Feature level 9: stale marks, and flags beside tags. */
   readonly hasMarks: boolean;
   readonly hasJson: boolean;
+  readonly hasTransactions: boolean;
+  /** The leaderless database, which has no transactions. */
+  readonly leaderless?: number | undefined;
 }
 
 export interface Target extends Abilities {
@@ -25,11 +30,25 @@ export interface Target extends Abilities {
 }
 
 export const LEASE_KEY = 'key (with a lease but no value)';
+const EXPIRED_KEY = 'expired key';
 
 /** Call with database 0 selected. A missing permission is no lack: the write is then tried, and may fail. */
 export async function abilitiesOf(link: Link): Promise<Abilities> {
   const [tags, marks, json] = await link.callAll(['CACHE.TAGS', 'CACHE.ENTRY', 'JSON.TYPE'].map((name) => [name, '']));
-  return { hasTags: !lacksCommand(tags), hasMarks: !lacksCommand(marks), hasJson: !lacksCommand(json) };
+  const hasTransactions = await takesTransactions(link);
+  return {
+    hasTags: !lacksCommand(tags),
+    hasMarks: !lacksCommand(marks),
+    hasJson: !lacksCommand(json),
+    hasTransactions,
+    leaderless: await leaderlessOf(link),
+  };
+}
+
+/** A proxy, a feature level or the ACL may forbid transactions that write. This one changes nothing. */
+export async function takesTransactions(link: Link): Promise<boolean> {
+  const replies = await link.callAll([['MULTI'], ['DEL', `ringshard:probe:${randomUUID()}`], ['EXEC']]);
+  return Array.isArray(replies[2]);
 }
 
 /** What a payload has, if only ringshard reads it. */
@@ -48,7 +67,7 @@ export function fitRecords(engine: Engine, records: FileRecords, target: Target)
     // A key could expire between its parts, so the destination decides.
     if ((flags & (Layout.SNAPSHOT_NOT_FIRST | Layout.SNAPSHOT_NOT_LAST)) !== 0) return undefined;
     const expiry = view.getBigInt64(record + Layout.SNAPSHOT_EXPIRY, true);
-    if (expiry !== 0n && expiry <= now) return 'expired key';
+    if (expiry !== 0n && expiry <= now) return EXPIRED_KEY;
     if ((flags & Layout.SNAPSHOT_EXTENDED) !== 0) return fitString(view, record, target);
     if ((flags & Layout.SNAPSHOT_PAYLOAD) === 0 || target.hasTags) return undefined;
     const key = recordKey(engine, record);
@@ -57,7 +76,8 @@ export function fitRecords(engine: Engine, records: FileRecords, target: Target)
   return filterRecords(engine, records, (record) => {
     if (target.database !== undefined) bytes[record + Layout.SNAPSHOT_DATABASE] = target.database;
     const omission = omissionOf(record);
-    if (omission !== undefined) target.omissions.key(omission);
+    if (omission === EXPIRED_KEY || omission === LEASE_KEY) target.omissions.needlessKey(omission);
+    else if (omission !== undefined) target.omissions.key(omission);
     return omission === undefined;
   });
 }

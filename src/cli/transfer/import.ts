@@ -1,12 +1,14 @@
 /** Writes a source's keys to a server. An interrupted import can be rerun: existing keys are overwritten. */
+
 import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
+import { asBuffer } from '../../base/system/bytes.js';
 import type { GroupsDocument } from '../../coordinator/partition/document.js';
 import { groupIdOf } from '../../coordinator/partition/protocol/map.js';
 import type { Link } from './link.js';
 import { unexpectedReply } from './link-errors.js';
 import type { Requests } from './source.js';
 
-const ANSWERED_WITH_OK = new Set(['SELECT', 'SET', 'CACHE.SET', 'RESTORE']);
+const ANSWERED_WITH_OK = new Set(['SELECT', 'MULTI', 'SET', 'CACHE.SET', 'RESTORE']);
 const CR = 0x0d;
 const ZERO = 0x30;
 
@@ -22,7 +24,8 @@ export async function importKeys(
     const names = commandNames(requests.bytes);
     target.sendMany(requests.bytes, requests.count, (reply) => {
       const name = names.next().value as string;
-      if (reply instanceof ReplyError) refusal ??= reply;
+      const error = name === 'EXEC' && Array.isArray(reply) ? reply.find((one) => one instanceof ReplyError) : reply;
+      if (error instanceof ReplyError) refusal ??= error;
       else if (!confirms(name, reply)) throw unexpectedReply(target.name, name, reply);
     });
     await target.waitForCapacity();
@@ -38,12 +41,14 @@ export async function importKeys(
 /** For the commands that the engine's `writeRequests` uses. */
 function confirms(name: string, reply: Reply): boolean {
   if (ANSWERED_WITH_OK.has(name)) return reply === 'OK';
+  if (name === 'EXEC') return Array.isArray(reply);
+  if (reply === 'QUEUED') return true;
   return name === 'HPEXPIREAT' ? Array.isArray(reply) && Number.isInteger(reply[0]) : Number.isInteger(reply);
 }
 
 /** Skips the arguments without decoding them. */
 function* commandNames(requests: Uint8Array): Generator<string> {
-  const bytes = Buffer.from(requests.buffer, requests.byteOffset, requests.length);
+  const bytes = asBuffer(requests);
   let at = 0;
   const readLength = (): number => {
     let length = 0;

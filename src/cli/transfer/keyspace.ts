@@ -29,12 +29,10 @@ export async function isPartitioned(link: Link): Promise<boolean> {
   return /^cluster_groups:/m.test(info);
 }
 
-export const ONE_NODE_ADVICE =
-  "the source is a node of a Redis Cluster, so only that node's keys are copied: repeat this for each master";
-
-/** `server` is that section of INFO. Valkey has another name for the mode, and any node of ringshard gives all keys. */
-export function isRedisClusterNode(server: ReadonlyMap<string, string>): boolean {
-  return (server.get('redis_mode') ?? server.get('server_mode')) === 'cluster' && !server.has('ringshard_version');
+/** The number of the leaderless database. Undefined also for another kind of server, which may refuse the section. */
+export async function leaderlessOf(link: Link): Promise<number | undefined> {
+  const [info] = await link.callAll([['INFO', 'ringshard']]);
+  return Number(/^leaderless_database:(\d+)/m.exec(String(info))?.[1]) || undefined;
 }
 
 /** The databases that have keys. The link is left in database 0, or where it was. */
@@ -47,9 +45,8 @@ export async function databasesOf(link: Link): Promise<Database[]> {
     hasExpiry: /expires=[1-9]/.test(rest),
     hasFieldExpiry: /subexpiry=[1-9]/.test(rest),
   }));
-  const [info] = await link.callAll([['INFO', 'ringshard']]);
-  const leaderless = Number(/^leaderless_database:(\d+)/m.exec(String(info))?.[1] ?? 0);
-  if (leaderless === 0) return ordinary;
+  const leaderless = await leaderlessOf(link);
+  if (leaderless === undefined) return ordinary;
   return [...ordinary.filter(({ number }) => number !== leaderless), ...(await countLeaderless(link, leaderless))];
 }
 

@@ -12,6 +12,11 @@ export async function listIfAvailable(link: Link, request: readonly string[]): P
   return Array.isArray(reply) ? reply : [];
 }
 
+export async function isForbidden(link: Link, request: readonly string[]): Promise<boolean> {
+  const [reply] = await link.callAll([request]);
+  return reply instanceof ReplyError && reply.code === 'NOPERM';
+}
+
 export async function readLibraries(link: Link): Promise<string[]> {
   const reply = await listIfAvailable(link, ['FUNCTION', 'LIST', 'WITHCODE']);
   return (reply as Reply[][]).map((fields) => {

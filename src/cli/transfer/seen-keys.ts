@@ -4,6 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { CODEC_KEY } from '../../engine/layout/codec.js';
+import { putInArea } from '../../lifecycle/snapshot/rdb/areas.js';
 import type { Engine, HashKey } from '../../shards/wasm/engine.js';
 
 /** Many small tables keep each rehash short and each array below the maximum length. */
@@ -34,9 +35,9 @@ export class SeenKeys {
 
   /** Adds the key. Returns true if it is new. */
   add(key: Uint8Array): boolean {
-    this.#engine.bytes.set(key, CODEC_KEY);
-    const first = this.#hash(this.#hashKeys[0], key.byteLength) || 1n;
-    const second = this.#hash(this.#hashKeys[1], key.byteLength);
+    const at = putInArea(this.#engine, CODEC_KEY, key);
+    const first = this.#hash(this.#hashKeys[0], at, key.byteLength) || 1n;
+    const second = this.#hash(this.#hashKeys[1], at, key.byteLength);
     const part = this.#parts[Number(first >> 56n)] as Part;
     if (!put(part.words, first, second)) return false;
     part.keys++;
@@ -44,10 +45,10 @@ export class SeenKeys {
     return true;
   }
 
-  #hash(key: HashKey, length: number): bigint {
+  #hash(key: HashKey, at: number, length: number): bigint {
     const { exports } = this.#engine;
     exports.setHashKey(...key);
-    return BigInt.asUintN(64, exports.hashOf(CODEC_KEY, length));
+    return BigInt.asUintN(64, exports.hashOf(at, length));
   }
 }
 

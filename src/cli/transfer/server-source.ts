@@ -5,13 +5,14 @@ import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
 import { isModuleType, JSON_TYPE_NAME } from '../../config/commands/module-types.js';
 import { CODEC_INPUT, CODEC_STRING_MAX, REFUSED_DOCUMENT, REFUSED_VALKEY_BLOOM } from '../../engine/layout/codec.js';
 import { RDB_FOOTER } from '../../engine/layout/rdb.js';
+import { putInArea } from '../../lifecycle/snapshot/rdb/areas.js';
 import { Refusals } from '../../lifecycle/snapshot/rdb/refusals.js';
 import { type ExactKey, writeRecords } from '../../lifecycle/snapshot/rdb/snapshot-key.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import { LEASE_KEY, type Target } from './fit.js';
 import { readIndexes } from './indexes.js';
 import { type Database, databasesOf, scanKeys } from './keyspace.js';
-import { readLibraries } from './libraries.js';
+import { isForbidden, readLibraries } from './libraries.js';
 import type { Link } from './link.js';
 import type { Omissions } from './omissions.js';
 import { isBeyondLimits, redisDocumentOf } from './server-documents.js';
@@ -38,6 +39,11 @@ function isDumped(type: string): boolean {
 
 function isSupported(type: string): boolean {
   return type === 'none' || type === 'string' || isScanned(type) || isDumped(type);
+}
+
+/** A key that the user may not read counts as one of an unsupported type. */
+function typeOf(reply: Reply | undefined): string {
+  return reply instanceof ReplyError ? `unreadable key (${reply.message})` : String(reply);
 }
 
 function lengthRequest({ key, type }: DumpedKey): Word[] {
@@ -86,7 +92,7 @@ interface Sorted {
   readonly dumped: DumpedKey[];
 }
 
-interface Reading {
+export interface Reading {
   readonly omissions: Omissions;
   /** ringshard's JSON documents get Redis's form. */
   readonly convertsJson: boolean;
@@ -145,7 +151,7 @@ export class ServerSource implements Source {
     this.#isRingshard = /^ringshard_version:/m.test(String(await this.#link.callAll([['INFO', 'server']])));
     for await (const [database, keys] of this.#scan()) {
       const types = await this.#ask(keys, 'TYPE');
-      const found = keys.map((key, i) => ({ database, key, type: String(types[i]), expiry: 0 }));
+      const found = keys.map((key, i) => ({ database, key, type: typeOf(types[i]), expiry: 0 }));
       for (const { key, type } of found) {
         if (type === VALKEY_BLOOM) refusals.add(REFUSED_VALKEY_BLOOM, key);
         else if (!isSupported(type)) counts[type] = (counts[type] ?? 0) + 1;
@@ -156,7 +162,12 @@ export class ServerSource implements Source {
     const libraries = await readLibraries(this.#link);
     // Indexes cover only database 0.
     const definitions = (only ?? 0) === 0 ? await readIndexes(this.#link) : { indexes: [], hasForeignIndexes: false };
-    return { unsupported: { ...counts, ...refusals.counts }, databases, libraries, ...definitions };
+    const unlisted: string[] = [];
+    if (await isForbidden(this.#link, ['FUNCTION', 'LIST']))
+      unlisted.push('functions (the source refuses FUNCTION LIST)');
+    if ((only ?? 0) === 0 && (await isForbidden(this.#link, ['FT._LIST'])))
+      unlisted.push('search indexes (the source refuses FT._LIST)');
+    return { unsupported: { ...counts, ...refusals.counts }, databases, libraries, unlisted, ...definitions };
   }
 
   async #checkDocuments(engine: Engine, keys: readonly DumpedKey[], refusals: Refusals): Promise<void> {
@@ -176,8 +187,8 @@ export class ServerSource implements Source {
       this.#refused.size === 0 || !this.#refused.has(idOf(database, key));
     for await (const keys of this.read({ omissions, convertsJson: hasJson && !hasTags, isWanted })) {
       const records = writeRecords(keys);
-      engine.bytes.set(records, CODEC_INPUT);
-      yield requestsOf(engine, { from: CODEC_INPUT, end: CODEC_INPUT + records.length }, target);
+      const from = putInArea(engine, CODEC_INPUT, records);
+      yield requestsOf(engine, { from, end: from + records.length }, target);
     }
   }
 
@@ -221,7 +232,7 @@ export class ServerSource implements Source {
       if (time === GONE) continue;
       const expiry = time < 0 ? 0 : base + BigInt(time);
       if (entry?.[0]) strings.push({ database, key, value: entry[0], expiry, ...attributesOf(entry) });
-      else if (entry !== null) omissions.key(LEASE_KEY);
+      else if (entry !== null) omissions.needlessKey(LEASE_KEY);
       else if (isScanned(type)) scanned.push({ database, key, type, expiry });
       else if (isDumped(type)) dumped.push({ database, key, type, expiry });
     }

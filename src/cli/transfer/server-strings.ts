@@ -1,8 +1,9 @@
 /** Reads the strings of a running server with as many of their attributes as it shows. */
-import { type CacheEntry, lacksCommand, olderEntry } from '../../acceptor/clients/in-process/cache-entry.js';
+import { type CacheEntry, lacksCommand } from '../../acceptor/clients/in-process/cache-entry.js';
 import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import { ENCODED_HEADER, ENCODED_STALE_MS } from '../../engine/layout/tags.js';
 import { type ExactKey, STALE } from '../../lifecycle/snapshot/rdb/snapshot-key.js';
+import { leaderlessOf } from './keyspace.js';
 import type { Link } from './link.js';
 import type { Omissions } from './omissions.js';
 
@@ -18,10 +19,17 @@ export const PLAIN: StringReader = {
   entryOf: (value) => (Buffer.isBuffer(value) ? [value, 0, 0, 0, []] : null),
   lacks: 'tags, staleness and memcached flags',
 };
+
+/** What CACHE.GET and CACHE.TAGS tell a user who may not run CACHE.ENTRY. */
+function partialEntry(got: Reply, tags: Reply): CacheEntry | null {
+  if (!Array.isArray(got) || String(got[0]) === 'miss') return null;
+  return [got[1] as Buffer | null, 0, 0, Number(String(got[0]) !== 'fresh'), tags as Buffer[]];
+}
+
 /** The best comes first. */
 const READERS: readonly StringReader[] = [
   { commands: ['CACHE.ENTRY'], entryOf: (entry) => entry as CacheEntry | null },
-  { commands: ['CACHE.GET', 'CACHE.TAGS'], entryOf: olderEntry, lacks: 'stale periods and memcached flags' },
+  { commands: ['CACHE.GET', 'CACHE.TAGS'], entryOf: partialEntry, lacks: 'stale periods and memcached flags' },
 ];
 
 /** Tries the readers on a key of the selected database. For a ringshard server. */
@@ -31,8 +39,7 @@ export async function chooseReader(
   key: Buffer,
   omissions: Omissions,
 ): Promise<StringReader> {
-  const isLeaderless = database !== 0 && (await link.info('ringshard')).get('leaderless_database') === String(database);
-  if (isLeaderless) return PLAIN;
+  if (database !== 0 && (await leaderlessOf(link)) === database) return PLAIN;
   const isRefusal = (reply: Reply) => lacksCommand(reply) || (reply instanceof ReplyError && reply.code === 'NOPERM');
   let best = PLAIN;
   for (const reader of READERS) {

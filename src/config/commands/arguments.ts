@@ -1,4 +1,5 @@
 /** A command's argument tree, as in COMMAND DOCS, and the word counts and usage text derived from it. */
+import { sum } from '../../base/sum.js';
 
 export const ARGUMENT_TYPES = ['string', 'integer', 'double', 'key', 'pattern', 'unix-time'] as const;
 /** A pure token is a keyword without a value. `oneof` and `block` have nested arguments. */
@@ -48,10 +49,6 @@ function wordsOfValue(argument: Argument): WordCount {
   if (argument.type === 'block') return countWords(inner);
   const counts = inner.map(wordsWhenThere);
   return { min: Math.min(...counts.map((count) => count.min)), max: Math.max(...counts.map((count) => count.max)) };
-}
-
-function sum(numbers: readonly number[]): number {
-  return numbers.reduce((total, n) => total + n, 0);
 }
 
 /** Usage text, such as `key [NX | XX] [EX seconds]`. */

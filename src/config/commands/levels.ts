@@ -12,19 +12,27 @@ import { NUMBERED } from './numbers.js';
 const LEVELS = [
   { level: 1, adds: 'strings, key commands and memcached', lastCommand: '_go' },
   { level: 2, adds: 'hashes and sets', lastCommand: '_edit' },
-  { level: 3, adds: 'lists, sorted sets, streams, blocking commands and SORT', lastCommand: 'xinfo|consumers' },
+  {
+    level: 3,
+    adds: 'lists, sorted sets, streams, HyperLogLog, blocking commands, SORT, and newer string commands such as DELEX',
+    lastCommand: 'xinfo|consumers',
+  },
   { level: 4, adds: 'transactions, scripts and function libraries', lastCommand: 'xinfo|consumers' },
-  { level: 5, adds: 'the changes of a partitioned cluster, and keys from other groups', lastCommand: '_weigh' },
+  {
+    level: 5,
+    adds: 'the changes of a partitioned cluster, keys from other groups, write quorums',
+    lastCommand: '_weigh',
+  },
   { level: 6, adds: 'the acceptors of a leaderless database', lastCommand: '_weigh' },
   { level: 7, adds: 'guests as members of a group', lastCommand: '_weigh' },
   {
     level: 8,
-    adds: "the writes of scripts in place of their code, entries without an origin, and Valkey's Lua global `server`",
+    adds: "JSON, Bloom filters, tags, leases, stream producers, MCFLAGS of RESTORE, the writes of scripts in place of their code, entries without an origin, and Valkey's Lua global `server`",
     lastCommand: 'json.debug|memory',
   },
   {
     level: 9,
-    adds: 'scripts that the leader runs, bounds on the sources of writes, stale marks and flags beside tags in a restore, strict leases, leased keys as missing ones, and search indexes',
+    adds: 'scripts that the leader runs, bounds on the sources of writes, stale marks and flags beside tags in a restore, strict leases, leased keys as missing ones, tokens that include the time, PATCH that keeps tags, and search indexes',
     lastCommand: 'ft.info',
   },
   {
@@ -32,26 +40,28 @@ const LEVELS = [
     adds: 'exact trimming with `~` of all but short stream entries, zones, and maps without retired groups',
     lastCommand: 'ft.info',
   },
+  {
+    level: 11,
+    adds: "turns for the cache library's writes, memcached's flags in RENAME and COPY, and the error for a function that changes its library",
+    lastCommand: NUMBERED.at(-1),
+  },
 ] as const;
 
-// The first level of each feature that code asks for.
-export const UNITS_LEVEL = 4;
-export const GROUPS_LEVEL = 5;
-export const LEADERLESS_LEVEL = 6;
-export const GUESTS_LEVEL = 7;
+/**
+ * A node serves only from this level on, that of release 0.5.0. It reads data of all levels, and raises a lower one
+ * before it serves.
+ */
+export const LOWEST_LEVEL = 10;
+/** Follows the name of a node that is refused. */
+export const TOO_OLD =
+  'runs a release before 0.5.0: upgrade all nodes to 0.5.0 first, or stop all and start them with this release';
+
+// The first level of each feature that code asks for. Those below LOWEST_LEVEL matter only to stored data.
+/** Below it, the log has the code of scripts, which every replay runs. */
 export const WRITES_LEVEL = 8;
 export const SERVER_GLOBAL_LEVEL = 8;
-/** Followers get the leader's time without entries. */
-export const IDLE_LOG_LEVEL = 8;
-/** HTTP's PATCH keeps a string's tags and flags. */
-export const AMEND_LEVEL = 9;
-/** A logged write is refused if its sources have outgrown its admission. */
-export const BOUNDS_LEVEL = 9;
-/** The leader runs the scripts of all nodes, and a connection's requests of all kinds share commits. */
-export const PIPELINE_LEVEL = 9;
-export const SEARCH_LEVEL = 9;
-/** Zones, relayed reports and generations, in a partitioned cluster. */
-export const ZONES_LEVEL = 10;
+/** A function fails if it changes what its library's top level has set. */
+export const FIXED_LIBRARY_LEVEL = 11;
 export const NEWEST_LEVEL: number = LEVELS.length;
 
 const LAST_IDS: readonly number[] = LEVELS.map(({ lastCommand }) => NUMBERED.indexOf(lastCommand as string) + 1);

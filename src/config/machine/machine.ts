@@ -16,7 +16,7 @@ export interface Machine {
 export function thisMachine(): Machine {
   const limits = groupLimits();
   return {
-    // Node.js 20 ignores CPU quotas.
+    // Node.js misses the CPU quotas of cgroups v1.
     cores: Math.max(1, Math.min(availableParallelism(), Math.floor(limits.cores))),
     memoryBytes: Math.min(memoryWithin(totalmem(), process.constrainedMemory()), limits.memoryBytes),
     directory: process.cwd(),

@@ -1,6 +1,7 @@
 /** Options for the Raft log and for clustering. */
 
 import { ALL_REPLICAS, REPLICAS_MAX } from '../../rings/messages/peer-address.js';
+import { LOWEST_LEVEL } from '../commands/levels.js';
 import { logBufferBytes } from '../machine/buffers.js';
 import { INT_MAX, integer, memory, orAll } from '../types/number.js';
 import { boolean, fileName, oneOf, text } from '../types/text.js';
@@ -122,7 +123,12 @@ export const CONSENSUS = {
   }),
   'max-feature-level': effective(integer(0, 255), {
     default: 0,
-    summary: 'highest feature level that this node accepts, to keep a way back during an upgrade; 0: no limit',
+    summary:
+      'highest feature level that this node accepts, to keep a way back during an upgrade; at least 10, or 0: no limit',
+    refuse: (level) =>
+      level === 0 || level >= LOWEST_LEVEL
+        ? undefined
+        : `this release needs level ${LOWEST_LEVEL}: remove the option on release 0.5.0, and wait for that level`,
   }),
   'cluster-tick': effective(integer(5, 10_000), {
     default: 50,

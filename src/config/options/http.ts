@@ -14,7 +14,8 @@ const JSON_MAX = 64 * MIB;
 export const HTTP = {
   'http-port': effective(portOr(AUTO, ANY), {
     default: 'auto',
-    summary: 'port for HTTP: REST, metrics, dashboard; auto: 8080, or none if that is taken; any: a free one; 0: none',
+    summary:
+      'port for HTTP: REST, metrics, dashboard; auto: 8080, or none if that is taken or port is off; any: a free one; 0: none',
   }),
   'http-bind': effective(addresses(), {
     default: ['127.0.0.1', '-::1'],
@@ -30,19 +31,20 @@ export const HTTP = {
     summary: 'origins allowed to call the API from a browser; *: any (not advised with a password)',
     live: true,
   }),
-  'http-api': effective(oneOf('read-write', 'read-only', 'off'), {
-    default: 'read-write',
-    summary: 'access level of the API under /v1',
+  'http-api': effective(oneOf(AUTO, 'read-write', 'read-only', 'off'), {
+    default: AUTO,
+    summary:
+      'HTTP access to keys and channels: read-write, read-only or off; auto: read-write with a password or on a given port, else none',
     live: true,
   }),
   'http-writes': effective(boolean(), {
     default: false,
-    summary: "allow writes from the dashboard's command box",
+    summary: "allow writes from the dashboard's key browser and command box, as far as http-api does",
     live: true,
   }),
   'http-chat': effective(boolean(), {
     default: true,
-    summary: 'serve a chat room at /chat; needs http-api read-write',
+    summary: 'serve a chat room at /chat; needs writes through http-api',
     live: true,
   }),
   'http-body-limit': effective(memory(1024), {

@@ -1,6 +1,6 @@
 /** Options that limit request sizes and per-client buffers. */
 
-import { clamped, INT_MAX, integer, LONG_MAX, memory } from '../types/number.js';
+import { INT_MAX, integer, LONG_MAX, memory } from '../types/number.js';
 import { type OutputLimits, outputLimits } from '../types/output-limits.js';
 import { effective } from './option.js';
 
@@ -22,7 +22,7 @@ export const LIMITS = {
     summary: 'maximum size of a command argument',
     live: true,
   }),
-  'proto-max-args': effective(clamped(MIN_ARGS, INT_MAX, integer(1, INT_MAX)), {
+  'proto-max-args': effective(integer(MIN_ARGS, INT_MAX), {
     default: INT_MAX,
     summary: 'maximum number of arguments of a command',
     unit: 'n',
@@ -35,7 +35,8 @@ export const LIMITS = {
   'client-query-buffer-total': effective(memory(0), {
     default: 0,
     defaultText: '0, which means half of the memory that a full server leaves, from 8mb to 2gb',
-    summary: 'maximum unprocessed input of all clients that send without reading their replies',
+    summary:
+      'maximum unprocessed input of all clients that send without reading their replies, or behind a blocking command',
     live: true,
   }),
   'tracking-table-max-keys': effective(integer(0, LONG_MAX), {

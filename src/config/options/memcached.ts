@@ -9,7 +9,8 @@ import { effective } from './option.js';
 export const MEMCACHED = {
   'memcached-port': effective(portOr(AUTO, ANY), {
     default: AUTO,
-    summary: 'TCP port for the memcached protocols; 0: none; auto: 11211, or none where that is taken; any: a free one',
+    summary:
+      'TCP port for the memcached protocols; 0: none; auto: 11211, or none if that is taken or port is off; any: a free one',
   }),
   'memcached-udp-port': effective(portOr(AUTO, ANY), {
     default: AUTO,

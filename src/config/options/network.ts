@@ -34,14 +34,8 @@ export const NETWORK = {
     auto: 0,
     automatic: automaticIoThreads,
     summary:
-      'threads that read and write TCP sockets, including the main thread; needs Node.js 24.20 or later; auto: 1 below 4 cores, else 1 + cores / 2, at most 7',
+      'threads that read and write TCP sockets, including the main thread; auto: 1 below 4 cores, else 1 + cores / 2, at most 7',
     unit: 'n',
-  }),
-  'io-threads-min-clients': effective(integer(0, INT_MAX), {
-    default: 0,
-    summary: 'connections that the main thread serves itself, faster than the further ones that go to I/O threads',
-    unit: 'n',
-    live: true,
   }),
   'io-threads-batch-us': effective(integer(0, 100_000), {
     default: 200,

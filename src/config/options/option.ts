@@ -5,7 +5,7 @@ import type { OptionType } from '../types/type.js';
 
 /**
  * `effective`: the server acts on it. `accepted`: a Redis option that is validated, stored and shown by CONFIG GET, but
- * has no effect.
+ * has no effect. It refuses the values whose absent effect could matter.
  */
 type OptionStatus = 'effective' | 'accepted';
 
@@ -86,6 +86,17 @@ export function accepted<T, P>(
   { fixed = false, ...traits }: AcceptedTraits<NoInfer<T>> = {},
 ): Option<T, P> {
   return { ...NONE, summary: '', ...traits, live: !fixed, default: initial, type, status: 'accepted' };
+}
+
+/** Defines an option whose feature is missing. It refuses every value but `initial`, for this `reason`. */
+export function onlyDefault<T, P>(
+  type: OptionType<T, P>,
+  initial: NoInfer<T>,
+  reason: string,
+  traits: AcceptedTraits<NoInfer<T>> = {},
+): Option<T, P> {
+  const refuse = (value: T): string | undefined => (type.format(value) === type.format(initial) ? undefined : reason);
+  return accepted(type, initial, { ...traits, refuse });
 }
 
 /** The option's default on this machine. */

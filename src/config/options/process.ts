@@ -1,7 +1,7 @@
-/** Options for the PID file and shutdown. */
+/** Options for the PID file, the process title and shutdown. */
 
 import { INT_MAX, integer } from '../types/number.js';
-import { anyOf, text } from '../types/text.js';
+import { anyOf, boolean, text } from '../types/text.js';
 import { effective } from './option.js';
 
 export const PROCESS = {
@@ -9,6 +9,15 @@ export const PROCESS = {
     default: '',
     defaultText: 'none',
     summary: 'file that holds the process id while the server runs',
+  }),
+  'set-proc-title': effective(boolean(), {
+    default: true,
+    summary: 'replace the arguments in the process list, which may have passwords, with a title',
+  }),
+  'proc-title-template': effective(text(), {
+    default: '{title} {listen-addr} {server-mode}',
+    summary: 'that title; it may also have {port}, {tls-port}, {unixsocket} and {config-file}',
+    live: true,
   }),
   'shutdown-timeout': effective(integer(0, INT_MAX), {
     default: 10,

@@ -63,6 +63,7 @@ export const SECURITY = {
     default: false,
     summary: 'also accept nodes without a secret, while a running cluster is being given one',
     live: true,
+    note: (on) => (on ? 'whoever reaches the peer port can act as a node, until this is turned off' : undefined),
   }),
   user: effective(userLines, {
     default: [],

@@ -2,7 +2,7 @@
 
 import { DATABASES_MAX, SHARDS_MAX } from '../../engine/layout/placement.js';
 import { automaticShards } from '../machine/shard-memory.js';
-import { clamped, INT_MAX, integer } from '../types/number.js';
+import { INT_MAX, integer } from '../types/number.js';
 import { boolean, oneOf, text } from '../types/text.js';
 import { effective } from './option.js';
 
@@ -14,7 +14,7 @@ export const SHARDING = {
     summary: 'worker threads, each of which owns a part of the keys',
     unit: 'n',
   }),
-  databases: effective(clamped(1, DATABASES_MAX, integer(1, INT_MAX)), {
+  databases: effective(integer(1, DATABASES_MAX), {
     default: 16,
     summary: `databases that SELECT can choose from, at most ${DATABASES_MAX}`,
     unit: 'n',

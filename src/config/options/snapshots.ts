@@ -11,7 +11,7 @@ export const SNAPSHOTS = {
   // Unlike Redis, off by default: a cache or an embedded server should leave no files unless asked to.
   save: effective(savePoints(), {
     default: [],
-    defaultText: 'never; with a configuration file 3600 1 300 100 60 10000, as in Redis, except on cluster nodes',
+    defaultText: 'never; for a single store with a configuration file or a saved file, 3600 1 300 100 60 10000',
     summary: 'save after this many seconds if there were this many changes, and at shutdown; "": never',
     live: true,
   }),
@@ -38,7 +38,7 @@ export const SNAPSHOTS = {
   }),
 };
 
-const REDIS_SAVE_POINTS: SavePoints = [
+export const REDIS_SAVE_POINTS: SavePoints = [
   [3600, 1],
   [300, 100],
   [60, 10000],

@@ -2,7 +2,9 @@
  * Lossless conversion between strings and bytes that need not be UTF-8, such as passwords. Each invalid byte maps to a
  * lone surrogate, U+DC80 to U+DCFF, and back ("surrogate escape").
  */
+
 import { isUtf8 } from 'node:buffer';
+import { asBuffer } from '../../base/system/bytes.js';
 
 const ESCAPED = 0xdc00;
 const LONE = /([\udc80-\udcff]+)/u;
@@ -11,7 +13,7 @@ const FIRST_BITS = [0, 0x7f, 0x1f, 0x0f, 0x07];
 
 /** Clients may send long binary arguments, so decoding must not cost a native call or an allocation per byte. */
 export function textOfBytes(bytes: Uint8Array): string {
-  const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+  const buffer = asBuffer(bytes);
   if (isUtf8(buffer)) return buffer.toString();
   const units = new Uint16Array(bytes.length);
   let count = 0;

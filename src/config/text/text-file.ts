@@ -66,7 +66,7 @@ function markOfUtf16(file: Buffer): ByteOrder | undefined {
 }
 
 /** Without a BOM, UTF-16 is recognised by two leading Latin characters, each paired with a zero byte. */
-function orderOfUtf16(file: Buffer): ByteOrder | undefined {
+export function orderOfUtf16(file: Buffer): ByteOrder | undefined {
   const [a, b, c, d] = file;
   if (file.length >= 4 && a !== 0 && b === 0 && c !== 0 && d === 0) return 'little';
   if (file.length >= 4 && a === 0 && b !== 0 && c === 0 && d !== 0) return 'big';

@@ -52,12 +52,13 @@ export class Rerouter {
 
   /** Routes a LOG_BATCHES entry. It must run to its end before the next one starts. */
   *route(data: Uint8Array, mark: Mark, hashKey: HashKey): Rerouting {
-    const { exports, bytes, unsigned } = this.#engine;
+    // The engine may move to a new memory at each `yield`, so its exports and views are not kept.
+    const engine = this.#engine;
     const noMemory = () => new Error(`there is no memory for an entry of ${data.byteLength} bytes`);
-    exports.setHashKey(...hashKey);
-    const entry = exports.takeRoom(data.byteLength) >>> 0;
+    engine.exports.setHashKey(...hashKey);
+    const entry = engine.exports.takeRoom(data.byteLength) >>> 0;
     if (entry === 0) throw noMemory();
-    copyBytes(bytes, entry, data, 0, data.byteLength);
+    copyBytes(engine.bytes, entry, data, 0, data.byteLength);
     let routed = 0;
     for (const batches of exchangesOf(data)) {
       if (routed > SLICE_BYTES) {
@@ -65,18 +66,18 @@ export class Rerouter {
         yield;
       }
       for (const at of batches) {
-        exports.addSource(this.#address, entry + at);
-        routed += unsigned[(entry + at + BATCH_SIZE) >>> 2] as number;
+        engine.exports.addSource(this.#address, entry + at);
+        routed += engine.unsigned[(entry + at + BATCH_SIZE) >>> 2] as number;
       }
       for (;;) {
-        const frame = exports.reroute(this.#address) >>> 0;
+        const frame = engine.exports.reroute(this.#address) >>> 0;
         if (frame === REROUTE_DONE) break;
         if (frame === REROUTE_NO_MEMORY) throw noMemory();
         this.#deliver(mark);
         yield this.#beginChange(frame, mark);
       }
     }
-    exports.giveRoom(entry);
+    engine.exports.giveRoom(entry);
     this.#deliver(mark);
   }
 

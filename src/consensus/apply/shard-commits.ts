@@ -14,6 +14,7 @@ import { RingProducer } from '../../rings/ring.js';
 import { applyMicros, commitRing, commitsDone, DOORBELL, nextExpiry } from '../../rings/shard-rings.js';
 import { copyBytes } from '../../shards/wasm/copy.js';
 import type { Engine } from '../../shards/wasm/engine.js';
+import { fixedWords } from '../../shards/wasm/memory.js';
 import { STEP_BYTES } from '../own-bytes.js';
 
 /** Longer batches are fetched by the shard. */
@@ -81,10 +82,10 @@ export class ShardCommits {
 
   /** Attaches to the shard's memory. After a move, the new memory has the contents of the old one. */
   use(memory: WebAssembly.Memory): void {
-    const words = new Int32Array(memory.buffer);
+    const words = fixedWords(memory);
     this.#ring = new RingProducer(commitRing(words));
-    this.#view = new DataView(memory.buffer);
-    this.#bytes = new Uint8Array(memory.buffer);
+    this.#view = new DataView(words.buffer, 0, words.byteLength);
+    this.#bytes = new Uint8Array(words.buffer, 0, words.byteLength);
     this.#bell = new Doorbell(words, DOORBELL);
     this.#done = commitsDone(words);
     this.#applyMicros = applyMicros(words);

@@ -64,7 +64,6 @@ export class Compaction implements SnapshotKeeper {
     this.#pace = new Pace({ bytesPerSecond, chunkBytes, grown: () => applier.bytes });
     this.#sender = new Sender({
       ...{ id, store, chunkBytes, pace: this.#pace },
-      takesAhead: (to) => transport.takesChunksAhead(to),
       send: (chunk) => (chunk.term === NO_TERM ? sendChunk(transport, chunk) : transport.send([chunk])),
       missing: ({ index }, error) => {
         warn(parts, 'the snapshot that another node needs can not be read: a new one is taken', {

@@ -15,11 +15,10 @@ import { writeSharedState } from '../apply/shared-state.js';
 import type { Disk } from '../log/disk.js';
 import type { DiskLog } from '../log/disk-log.js';
 import { ENTRY_COMMANDS, ENTRY_EMPTY, type Membership } from '../raft/entry.js';
+import { ENDED, endedAt, isReplacedMark } from './end-marks.js';
 import { SnapshotStore } from './snapshot-store.js';
 
 export const FIRST = 'first.rdb';
-/** Marker file `ended-<index>`: the log was switched off after that entry. Meaningless once the log has grown. */
-const ENDED = 'ended-';
 /** Bytes read at a time when scanning the log. */
 const READ_BYTES = 1024 ** 2;
 
@@ -42,7 +41,8 @@ export function beginWithSaved(parts: FirstSnapshotParts, done: (error: string) 
   const { log, snapshotDisk, membership, genesis, now, isNewer, write } = parts;
   const store = new SnapshotStore(snapshotDisk);
   const goesOn = store.snapshots.length !== 0 || !isUnwritten(log);
-  if (goesOn && !(isNewer && snapshotDisk.list().includes(`${ENDED}${log.lastIndex}`))) {
+  const hasEnded = (name: string): boolean => name === endedAt(log.lastIndex) || isReplacedMark(name);
+  if (goesOn && !(isNewer && snapshotDisk.list().some(hasEnded))) {
     done('');
     return;
   }
@@ -76,13 +76,15 @@ export function finishFirstSnapshot(log: DiskLog, snapshotDisk: Disk): void {
 
 /** Records that the log was switched off after entry `index`. */
 export function noteEnd(snapshotDisk: Disk, index: number): void {
-  snapshotDisk.create(`${ENDED}${index}`).close();
+  snapshotDisk.create(endedAt(index)).close();
   snapshotDisk.syncDirectory();
 }
 
-/** Removes the `ended-` markers. Call before appending to the log. */
+/** Removes the marks of end-marks.ts. Call before appending to the log. */
 export function forgetEnds(snapshotDisk: Disk): void {
-  for (const name of snapshotDisk.list()) if (name.startsWith(ENDED)) snapshotDisk.remove(name);
+  const marks = snapshotDisk.list().filter((name) => name.startsWith(ENDED));
+  for (const name of marks) snapshotDisk.remove(name);
+  if (marks.length !== 0) snapshotDisk.syncDirectory();
 }
 
 /** Whether the log has only housekeeping entries, such as genesis and ticks: no writes or membership changes. */

@@ -21,8 +21,6 @@ export interface SenderOptions {
   readonly store: SnapshotStore;
   readonly chunkBytes: number;
   readonly pace: Pace;
-  /** See Transport.takesChunksAhead. */
-  readonly takesAhead: (to: NodeId) => boolean;
   readonly send: (chunk: SnapshotChunk) => void;
   /** A requested snapshot is missing or unreadable. */
   readonly missing: (meta: SnapshotMeta, error: string) => void;
@@ -72,7 +70,7 @@ export class Sender {
     let chunks = 0;
     for (const [to, transfer] of this.#transfers) {
       if (now - transfer.askedAt >= QUIET_MS) this.forget(to);
-      else if (bytes > 0 && this.#isDue(transfer) && chunks++ < ROUND_CHUNKS) {
+      else if (bytes > 0 && transfer.isDue && chunks++ < ROUND_CHUNKS) {
         // To the end of the line, where this loop meets it again.
         this.#transfers.delete(to);
         this.#transfers.set(to, transfer);
@@ -88,12 +86,8 @@ export class Sender {
 
   /** Whether a chunk waits to be sent. */
   get isAsked(): boolean {
-    for (const transfer of this.#transfers.values()) if (this.#isDue(transfer)) return true;
+    for (const transfer of this.#transfers.values()) if (transfer.isDue) return true;
     return false;
-  }
-
-  #isDue(transfer: Transfer): boolean {
-    return transfer.isDue(this.#options.takesAhead(transfer.request.to));
   }
 
   /** Returns the number of bytes sent. */

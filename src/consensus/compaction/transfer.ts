@@ -37,9 +37,8 @@ export class Transfer {
     this.next = request.offset;
   }
 
-  /** `takesAhead`: the node keeps chunks that arrive while its disk is busy. */
-  isDue(takesAhead: boolean): boolean {
-    return !this.#hasSentLast && (takesAhead ? this.#sendWindow.hasRoom : this.#sent.length === 0);
+  get isDue(): boolean {
+    return !this.#hasSentLast && this.#sendWindow.hasRoom;
   }
 
   ask(request: ChunkRequest, now: number): void {
@@ -80,7 +79,7 @@ export class Transfer {
 
   /** The chunk at `next` is being sent from `buffer`. */
   noteSent(buffer: Buffer, bytes: number, isLast: boolean, now: number): void {
-    assert(this.isDue(true), 'a chunk is sent only within the send window');
+    assert(this.isDue, 'a chunk is sent only within the send window');
     const isFirstCopy = this.next >= this.#firstCopyFrom;
     this.next += bytes;
     this.#firstCopyFrom = Math.max(this.#firstCopyFrom, this.next);

@@ -14,7 +14,7 @@ import { isJoint, isMember, isVoter, type MembershipChange, votersOf } from '../
 import type { RaftNode } from '../raft/node.js';
 import type { RaftStatus } from '../raft/status.js';
 import type { Transport } from '../transport.js';
-import { problemWithQuorum, problemWithQuorumLevel, problemWithTransfer } from './write-quorum.js';
+import { problemWithQuorum, problemWithRemoval, problemWithTransfer } from './write-quorum.js';
 
 const CHANGE_MS = 60_000;
 const TRANSFER_MS = 15_000;
@@ -22,6 +22,8 @@ const TRANSFER_MS = 15_000;
 const CATCH_UP_MS = 5000;
 /** A removal is answered after this time even if the remaining nodes still lack the leaderless database. */
 const HAND_OVER_MS = 30_000;
+/** A removal waits this long for the remaining voters, of which a new leader may not have heard yet. */
+const SILENCE_MS = 3000;
 
 /** Errors are formatted as client error replies. */
 export type AdminAnswer = (outcome: AdminOutcome) => void;
@@ -134,7 +136,7 @@ export class AdminJobs {
       if (isSettled && isInEffect(action, status)) return this.#outcomeOf(job, status, now);
     }
     if (status.role !== 'leader') return { error: 'ERR leadership has changed meanwhile: see what has become of it' };
-    return index === 0 ? this.#propose(job, status) : undefined;
+    return index === 0 ? this.#propose(job, status, now) : undefined;
   }
 
   /** The change is committed. Returns undefined while the answer waits for what follows from it. */
@@ -151,7 +153,7 @@ export class AdminJobs {
   }
 
   /** Proposes the change if that is possible now. Returns an outcome only if it has failed for good. */
-  #propose(job: Job, status: RaftStatus): AdminOutcome | undefined {
+  #propose(job: Job, status: RaftStatus, now: number): AdminOutcome | undefined {
     const { action } = job;
     if (job.maxLevel === 'asked') return undefined;
     const { voters } = status.membership;
@@ -160,7 +162,7 @@ export class AdminJobs {
     // The initial membership has no entry to wait for.
     if (action.action === 'quorum' && status.membershipIndex === 0 && isInEffect(action, status)) return DONE;
     const error = this.#problemWithProposing(action, job.maxLevel);
-    if (error !== undefined) return { error };
+    if (error !== undefined) return action.action === 'remove' && now - job.since < SILENCE_MS ? undefined : { error };
     const proposed =
       action.action === 'quorum'
         ? this.#raft.changeWriteQuorum(action.size)
@@ -172,11 +174,9 @@ export class AdminJobs {
 
   /** Checked right before the proposal, because level and membership may have changed while the job waited. */
   #problemWithProposing(action: AdminAction, maxLevel = Number.POSITIVE_INFINITY): string | undefined {
-    if (action.action === 'quorum') {
-      return (
-        problemWithQuorumLevel(action.size, this.#neededLevel()) ?? problemWithQuorum(action.size, this.#raft.status)
-      );
-    }
+    if (action.action === 'quorum') return problemWithQuorum(action.size, this.#raft.status);
+    if (action.action === 'remove')
+      return problemWithRemoval(action.id, this.#raft.status, (node) => this.#transport.isConnected(node));
     if (action.action !== 'add') return undefined;
     const tooOld = problemWithLevel(action.id, maxLevel, this.#neededLevel());
     if (tooOld !== undefined) return `ERR ${tooOld}`;

@@ -27,7 +27,7 @@ import { OutlookWatch } from './outlook.js';
 import { type KnownLog, Survey } from './survey.js';
 import { UnconfirmedPeers } from './unconfirmed.js';
 import { Waits } from './waits.js';
-import { ConfiguredQuorum, problemWithQuorumLevel } from './write-quorum.js';
+import { ConfiguredQuorum } from './write-quorum.js';
 
 /** Timeout of a forwarded admin request. Longer than all of the leader's own timeouts. */
 const ADMIN_MS = 70_000;
@@ -266,14 +266,10 @@ export class Duties {
   }
 
   administer({ number, type: _, ...action }: AdminRequest): void {
-    const { raft, monotonic, post, neededLevel } = this.#parts;
+    const { raft, monotonic, post } = this.#parts;
     const answer = (outcome: AdminOutcome) => post({ type: 'admin-result', number, ...outcome });
     const { role, leader } = raft;
-    // The level is checked here too, because a leader of an older release does not know the action.
-    const error = action.action === 'quorum' ? problemWithQuorumLevel(action.size, neededLevel()) : undefined;
-    if (error !== undefined) {
-      answer({ error });
-    } else if (this.#founding !== undefined && action.action !== 'transfer') {
+    if (this.#founding !== undefined && action.action !== 'transfer') {
       answer(FIXED);
     } else if (action.action === 'recover') {
       answer(this.#recover(action.gone));

@@ -32,7 +32,7 @@ export class UnconfirmedPeers {
     if (this.#peers.size === 0 || now < this.#askAt) return;
     this.#askAt = now + RETRY_MS;
     for (const id of this.#peers) {
-      // This is the survey's question (survey.ts), which earlier releases answer too.
+      // This is the survey's question (survey.ts).
       this.#ask(id, { what: 'log' }, now + ANSWER_MS, (answer) => {
         if (answer !== undefined && answer.isBlank !== true) this.#peers.delete(id);
       });

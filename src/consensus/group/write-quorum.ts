@@ -1,18 +1,13 @@
-/** When the write quorum may change, and the `write-quorum` option, which makes a cluster's first choice. */
+/** Which changes would cost a group its quorum, and the `write-quorum` option, which makes a cluster's first choice. */
 
 import { majorityOf } from '../../base/majority.js';
-import { GROUPS_LEVEL, levelRefusal } from '../../config/commands/levels.js';
+import { LOWEST_LEVEL } from '../../config/commands/levels.js';
 import type { LogLine } from '../../rings/messages/consensus.js';
 import type { NodeId } from '../raft/entry.js';
 import type { RaftNode } from '../raft/node.js';
 import { RAFT_DEFAULTS } from '../raft/options.js';
 import { electionQuorum, unelectable, writeQuorum } from '../raft/quorum.js';
 import type { RaftStatus } from '../raft/status.js';
-
-/** Older releases would ignore the number, and elect a leader with too few votes. */
-export function problemWithQuorumLevel(size: number, level: number): string | undefined {
-  return size === 0 || level >= GROUPS_LEVEL ? undefined : levelRefusal('a write quorum', GROUPS_LEVEL, level);
-}
 
 /** On the leader: returns an error if an operator may not choose `size` now. 0 means a majority. */
 export function problemWithQuorum(size: number, status: RaftStatus): string | undefined {
@@ -37,6 +32,21 @@ export function problemWithTransfer(status: RaftStatus): string | undefined {
   const silent = voters.filter((voter) => !answers(status, voter));
   const needed = electionQuorum(voters.length, chosen);
   return `ERR ${needed} of ${voters.length} voters are needed for an election; can't be reached: ${silent.join(', ')}`;
+}
+
+/** Without a quorum of the remaining voters, the change would stop all writes, and could not be taken back. */
+export function problemWithRemoval(
+  node: NodeId,
+  status: RaftStatus,
+  isConnected: (node: NodeId) => boolean,
+): string | undefined {
+  const { id: own, membership } = status;
+  const voters = membership.voters.filter((voter) => voter !== node);
+  if (voters.length === 0 || voters.length === membership.voters.length) return undefined;
+  const needed = (node === own ? electionQuorum : writeQuorum)(voters.length, membership.writeQuorum);
+  const silent = voters.filter((voter) => voter !== own && !(answers(status, voter) && isConnected(voter)));
+  if (voters.length - silent.length >= needed) return undefined;
+  return `ERR without node ${node}, ${needed} of ${voters.length} voters would be needed; can't be reached: ${silent.join(', ')}`;
 }
 
 function answers({ peers }: RaftStatus, node: NodeId): boolean {
@@ -65,18 +75,14 @@ export class ConfiguredQuorum {
   }
 
   /** Call periodically. */
-  work({ role, leader, membership, applied, commit }: RaftStatus): void {
+  work({ role, leader, membership }: RaftStatus): void {
     const { size, raft, level } = this.#parts;
     const chosen = membership.writeQuorum;
     if (size === 0 || chosen === size || leader === '') return;
-    // The level is known only once the log has been applied. Entry 1 precedes the genesis entry.
-    const isLevelKnown = applied === commit && applied > 1;
     if (chosen !== undefined) {
       this.#warn(`the cluster has chosen ${chosen || 'a majority'}; 'ringshard cluster quorum' changes that`);
-    } else if (role === 'leader') {
-      if (level() >= GROUPS_LEVEL) raft.changeWriteQuorum(size);
-      else if (isLevelKnown)
-        this.#warn(`it needs feature level ${GROUPS_LEVEL}: upgrade all nodes (docs/operate/upgrades.md)`);
+    } else if (role === 'leader' && level() >= LOWEST_LEVEL) {
+      raft.changeWriteQuorum(size);
     }
   }
 

@@ -1,5 +1,5 @@
 /** Keeps the acceptors in step with the Raft group: applies what the log has agreed on, and proposes the next step. */
-import { LEADERLESS_LEVEL } from '../../config/commands/levels.js';
+import { LOWEST_LEVEL } from '../../config/commands/levels.js';
 import type { RegisterCommand } from '../../rings/messages/registers.js';
 import { type Acceptors, writeAcceptors } from '../apply/acceptors.js';
 import { isMajority, type Member } from '../paxos/configuration.js';
@@ -23,6 +23,8 @@ export interface MembershipParts {
   readonly applied: () => { readonly level: number; readonly acceptors: Acceptors | undefined };
   readonly propose: (data: Uint8Array) => boolean;
   readonly isConnected: (node: NodeId) => boolean;
+  /** Whether Raft has removed this node. */
+  readonly isRemoved: () => boolean;
 }
 
 export class Membership {
@@ -42,13 +44,18 @@ export class Membership {
     return isSettled(node.configuration, raft.status.membership);
   }
 
+  /** Whether this node is a member of neither Raft nor Paxos any more. */
+  get hasLeft(): boolean {
+    return this.#parts.node.seat === 0 && this.#parts.isRemoved();
+  }
+
   /** What keeps this node from serving, other than nodes that do not answer; '' if nothing does. */
   get problem(): string {
-    const { node, raft, applied } = this.#parts;
+    const { node, raft } = this.#parts;
+    if (this.hasLeft) return 'this node was removed from the cluster: use another one';
     if (this.lacksQuorum([])) return LOST;
     if (node.seat !== 0) return '';
     if (!node.isWilling) return 'this node is starting, or has ordinary keys in that database: see its server log';
-    if (applied().level < LEADERLESS_LEVEL) return `it needs feature level ${LEADERLESS_LEVEL} on all nodes`;
     if (raft.leader === '') return 'this node becomes an acceptor only when Raft has a leader';
     if (node.configuration.epoch !== 0) return 'this node is not among its acceptors';
     return "it begins when all nodes are running with the same 'leaderless-database', and have no keys in it";
@@ -90,7 +97,7 @@ export class Membership {
     if (now - this.#checkedAt < CHECK_MS) return;
     this.#checkedAt = now;
     if (raft.role !== 'leader') node.follow(raft.leader);
-    else if (level >= LEADERLESS_LEVEL) this.#lead(now);
+    else if (level >= LOWEST_LEVEL) this.#lead(now);
   }
 
   #lead(now: number): void {

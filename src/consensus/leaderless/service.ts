@@ -103,14 +103,14 @@ export class PaxosService {
     return Math.max(0, Math.min(this.#node.dueAt, this.#audit.dueAt) - this.#parts.monotonic());
   }
 
-  /** The shards have no key in the database. */
-  allow(): void {
-    this.#node.isWilling = true;
+  /** `isAllowed`: the shards have no key in the database. */
+  allow(isAllowed: boolean): void {
+    this.#node.isWilling = isAllowed;
   }
 
   request(request: RegisterRequest): void {
     const done = (reply: string): void => this.#reply(request.number, reply);
-    if (this.#isDown) done(this.#errorFor('unavailable'));
+    if (this.#isDown || this.membership.hasLeft) done(this.#errorFor('unavailable'));
     else if (request.key === undefined) this.#whole.run(request, done);
     else this.#submit(request.key, request, request.isRead, done);
   }

@@ -68,7 +68,6 @@ const LOCK_NAME = 'lock';
 export class NodeDisk implements Disk {
   readonly path: string;
   readonly volume: number;
-  #freeSpace: (() => number) | undefined;
   readonly #lock: DirectoryLock;
   readonly #writes = new InPlace();
   readonly #syncs = new InPlace();
@@ -141,8 +140,7 @@ export class NodeDisk implements Disk {
   }
 
   freeBytes(): number {
-    this.#freeSpace ??= freeSpaceOf(this.path);
-    return this.#freeSpace();
+    return freeSpaceOf(this.path);
   }
 
   freeingBytes(): number {

@@ -122,6 +122,8 @@ export class PaxosNode<Command, Reply> {
   lead(wanted: Wanted): Configuration | undefined {
     const store = this.#application;
     if (store !== 0) this.#coordinator.applicants.set(this.#options.id, store);
+    // The first configuration needs all nodes, so the leader's withdrawal holds it back.
+    else if (!this.isWilling) this.#coordinator.applicants.delete(this.#options.id);
     return this.#coordinator.lead(wanted);
   }
 

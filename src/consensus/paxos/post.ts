@@ -52,9 +52,7 @@ export class Post {
 
   /** Makes sure that the node gets a packet, and with it this node's epoch. Returns the packet's messages. */
   greet(node: string): Message[] {
-    const messages = this.#outgoing.get(node) ?? [];
-    if (messages.length === 0) this.#outgoing.set(node, messages);
-    return messages;
+    return this.#outgoing.getOrInsert(node, []);
   }
 
   /** Notes the epoch of a received packet. Returns whether it is this node's; if not, the two will sort it out. */

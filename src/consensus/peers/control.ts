@@ -1,4 +1,5 @@
 /** Control frames, for messages outside Raft: u32 length of the JSON, the JSON, then an optional binary payload. */
+import { asBuffer } from '../../base/system/bytes.js';
 import { Cursor } from './cursor.js';
 import { CONTROL, Malformed } from './frame.js';
 import type { FrameBatch } from './frame-batch.js';
@@ -23,7 +24,7 @@ export function readControl(body: Uint8Array): { readonly value: ControlValue; r
 
 function parse(text: Uint8Array): ControlValue {
   try {
-    const value: unknown = JSON.parse(Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString());
+    const value: unknown = JSON.parse(asBuffer(text).toString());
     if (typeof value === 'object' && value !== null && 'kind' in value && typeof value.kind === 'string') {
       return value as ControlValue;
     }

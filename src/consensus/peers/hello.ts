@@ -4,6 +4,7 @@
  */
 
 import { isNodeId } from '../../base/node-id.js';
+import { LOWEST_LEVEL, TOO_OLD } from '../../config/commands/levels.js';
 import { type ClientAddress, hostPortOf, hostPortText } from '../../rings/messages/client-address.js';
 import { guestGroupOf } from '../../rings/messages/guest-address.js';
 import { parseAddress } from '../../rings/messages/peer-address.js';
@@ -26,24 +27,16 @@ export interface Hello {
   readonly isOwnWish: boolean;
   /** The cluster's feature level, as far as the sender has applied the log (commands/levels.ts). */
   readonly level: number;
-  /** The highest level that the sender supports. */
+  /** The highest level that the sender supports. 0 stands for a release before 0.5.0. */
   readonly maxLevel: number;
-  /** The sender answers questions (messages/questions.ts). Earlier releases ignore them. */
-  readonly answers?: true;
   /**
    * The id of the sender's log, if it knows it. A node keeps its name and address when it changes groups, and its former
-   * peers may still dial it. Earlier releases ignore this.
+   * peers may still dial it.
    */
   readonly group?: string;
   /** Set if the receiver is expected to be a guest: its group. */
   readonly guest?: string | undefined;
-  /** The sender takes an urgent connection, PROGRESS frames, and snapshot chunks ahead of its disk. Earlier releases do not. */
-  readonly streams?: true;
-  /** It gives and checks forwarding leases. The same releases, from 0.4.0 on, compress hashes. */
-  readonly withdraws?: true;
-  /** It compresses values of over 1 MiB. Earlier releases do not. */
-  readonly compressesLong?: true;
-  /** The sender's cluster-tick. Earlier releases do not tell it. */
+  /** The sender's cluster-tick. */
   readonly tickMs?: number;
   /** The sender has `cluster-storage memory`. */
   readonly isDiskless?: true;
@@ -59,6 +52,9 @@ export const NO_GUEST = 'its guest of this group does not run';
 /** The same syntax as the cluster-name option. */
 const CLUSTER = /^[\w.-]{1,40}$/;
 
+/** Without these, release 0.5.0 would take the sender for an older one. No earlier release sends the last. */
+const ABILITIES = { answers: true, streams: true, withdraws: true, compressesLong: true };
+
 export type OwnHello = Omit<Hello, 'to' | 'isOwnWish' | 'guest' | 'isUrgent' | 'nonce'>;
 
 /** The hello to a node that this one dials. */
@@ -67,7 +63,7 @@ export function helloTo({ id, address }: { readonly id: NodeId; readonly address
 }
 
 export function encodeHello(hello: Hello): Uint8Array {
-  return Buffer.from(JSON.stringify({ ...hello, ...writeClientAddress(hello.client) }));
+  return Buffer.from(JSON.stringify({ ...hello, ...ABILITIES, ...writeClientAddress(hello.client) }));
 }
 
 export function readHello(body: Uint8Array): Hello {
@@ -94,11 +90,7 @@ export function readHello(body: Uint8Array): Hello {
     client: readClientAddress(value ?? {}),
     isOwnWish,
     level,
-    maxLevel,
-    ...(value?.answers === true && { answers: true }),
-    ...(value?.withdraws === true && { withdraws: true }),
-    ...(value?.compressesLong === true && { compressesLong: true }),
-    ...(value?.streams === true && { streams: true }),
+    maxLevel: value?.compressesLong === true ? maxLevel : 0,
     ...(value?.isDiskless === true && { isDiskless: true }),
     ...(isPositive(value?.tickMs) && { tickMs: value.tickMs }),
     ...(value?.isUrgent === true && { isUrgent: true }),
@@ -182,10 +174,11 @@ export function problemWith(hello: Hello, { own, hasGuests }: Receiver, expected
   return problemWithLevel(from, hello.maxLevel, own.level) ?? problemWithLevel(own.from, own.maxLevel, hello.level);
 }
 
-/** Returns why a node can't be in a cluster at `level`, if so. `maxLevel` is 0 for a release without levels. */
+/** Returns why a node can't be in a cluster at `level`, if so. */
 export function problemWithLevel(node: NodeId, maxLevel: number, level: number): string | undefined {
+  if (maxLevel === 0) return `node ${node} ${TOO_OLD}`;
+  if (maxLevel < LOWEST_LEVEL) return `node ${node} has max-feature-level ${maxLevel}: remove that option`;
   if (maxLevel >= level) return undefined;
-  if (maxLevel === 0) return `node ${node} runs a release without feature levels: upgrade it`;
   return (
     `the cluster is at feature level ${level}, but node ${node} supports only level ${maxLevel}: ` +
     'upgrade that node, or raise its max-feature-level'

@@ -166,7 +166,7 @@ export class IncomingConnections {
     this.#events.carrying(id, bytes);
     const body = Buffer.alloc(4);
     body.writeUInt32LE(bytes);
-    if (this.#hellos.get(id)?.streams) connection.writeFrame(PROGRESS, body);
+    connection.writeFrame(PROGRESS, body);
   }
 
   get #all(): PeerConnection[] {

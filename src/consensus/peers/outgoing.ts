@@ -95,7 +95,7 @@ export class Outgoing {
     return this.#isOpen;
   }
 
-  /** Urgent messages go with the data until their own connection is open, and always to an earlier release. */
+  /** Urgent messages go with the data until their own connection is open. */
   #connectionFor(isUrgent: boolean): PeerConnection | undefined {
     return isUrgent && this.#urgent?.isTrusted === true ? this.#urgent : this.#connection;
   }
@@ -193,7 +193,7 @@ export class Outgoing {
   }
 
   #opened(connection: PeerConnection, hello: Hello): void {
-    if (hello.streams) this.#dialUrgent(connection);
+    this.#dialUrgent(connection);
     this.#isOpen = true;
     this.#logged.clear();
     this.#startingAttempts = 0;

@@ -54,8 +54,6 @@ export class Peers implements Transport {
   #members: ReadonlyMap<NodeId, string> = new Map();
   #isClosed = false;
   hasFasterPeer = false;
-  memberWithPlainHashes: NodeId | undefined;
-  memberWithPlainLong: NodeId | undefined;
   readonly counters: Counters = { malformed: 0, refused: 0, dropped: 0 };
 
   constructor(options: PeersOptions, events: TransportEvents) {
@@ -140,7 +138,7 @@ export class Peers implements Transport {
   setPeers(peers: readonly Peer[]): void {
     const others = peers.filter(({ id }) => id !== this.#options.own.from);
     this.#members = new Map(others.map(({ id, address }) => [id, address]));
-    this.#compareMembers();
+    this.#compareTicks();
     this.#options.hasGuests = peers.some(({ address }) => guestGroupOf(address) !== undefined);
     for (const id of new Set([...this.#outgoing.keys(), ...this.#members.keys()])) this.#review(id);
   }
@@ -179,22 +177,8 @@ export class Peers implements Transport {
     return [...this.#members.keys()].filter((id) => this.control(id, value, payload)).length;
   }
 
-  /** Like `broadcast`, but only to the nodes that answer questions. */
-  askAll(value: ControlValue, payload: Uint8Array): number {
-    const able = [...this.#members.keys()].filter((id) => this.#hellos.get(id)?.answers === true);
-    return able.filter((id) => this.control(id, value, payload)).length;
-  }
-
   isConnected(id: NodeId): boolean {
     return this.#outgoing.get(id)?.isOpen === true;
-  }
-
-  takesChunksAhead(id: NodeId): boolean {
-    return this.#hellos.get(id)?.streams === true;
-  }
-
-  hasForwardLeases(id: NodeId): boolean {
-    return this.#hellos.get(id)?.withdraws === true;
   }
 
   maxLevelOf(id: NodeId): number | undefined {
@@ -285,15 +269,7 @@ export class Peers implements Transport {
 
   #noteHello(hello: Hello): void {
     this.#hellos.set(hello.from, hello);
-    this.#compareMembers();
-  }
-
-  #compareMembers(): void {
     this.#compareTicks();
-    const memberWithout = (feature: keyof Hello): NodeId | undefined =>
-      [...this.#members.keys()].find((id) => this.#hellos.has(id) && this.#hellos.get(id)?.[feature] !== true);
-    this.memberWithPlainHashes = memberWithout('withdraws');
-    this.memberWithPlainLong = memberWithout('compressesLong');
   }
 
   #compareTicks(): void {

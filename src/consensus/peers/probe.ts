@@ -7,7 +7,7 @@ import type { PeersOptions } from './options.js';
 
 const ANSWER_MS = 2000;
 
-/** `done` gets 0 for a node with another protocol version, and undefined if that node does not answer. */
+/** `done` gets 0 for a node that is too old, and undefined if that node does not answer. */
 export function probeMaxLevel(
   { id, address }: Peer,
   options: PeersOptions,

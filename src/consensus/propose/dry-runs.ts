@@ -1,22 +1,14 @@
 /**
- * Connects both sides of dry runs (own-reservation.ts, reservations.ts) to the acceptor, to each other and to the
- * peers.
+ * Connects both sides of a single node's dry runs (own-reservation.ts, reservations.ts) to the acceptor and to each other.
  *
  * Next: own-reservation.ts for the acceptor's messages, which arrive through consensus/main-messages.ts.
  */
 import type { FromConsensus, ReservationAction } from '../../rings/messages/consensus.js';
-import { baseOf, isWrites } from '../../rings/messages/writes-entry.js';
-import type { ControlValue } from '../peers/control.js';
-import type { NodeId } from '../raft/entry.js';
-import type { Transport } from '../transport.js';
+import { baseOf } from '../../rings/messages/writes-entry.js';
 import { OwnReservation } from './own-reservation.js';
-import { type ReservationRequest, Reservations, type ReservationsParts } from './reservations.js';
-
-/** Kind of the control frames about log reservations. The value is part of the peer protocol, and must not change. */
-export const RESERVATION = 'window';
+import { Reservations, type ReservationsParts } from './reservations.js';
 
 export interface DryRunsParts extends Omit<ReservationsParts, 'grant'> {
-  readonly transport: Transport;
   readonly post: (message: FromConsensus) => void;
   readonly monotonic: () => number;
   /** Whether this node's log can be written. */
@@ -26,20 +18,18 @@ export interface DryRunsParts extends Omit<ReservationsParts, 'grant'> {
 }
 
 export class DryRuns {
-  readonly #id: NodeId;
   readonly #parts: DryRunsParts;
   readonly reservations: Reservations;
   readonly own: OwnReservation;
 
-  constructor(settings: { readonly id: NodeId; readonly tickMs: number }, parts: DryRunsParts) {
-    const { post, transport } = parts;
-    this.#id = settings.id;
+  constructor(tickMs: number, parts: DryRunsParts) {
+    const { post, monotonic, mayAppend } = parts;
     this.#parts = parts;
-    this.reservations = new Reservations(settings, { ...parts, grant: (to, base) => this.#tell(to, 'grant', base) });
+    this.reservations = new Reservations(tickMs, { ...parts, grant: (base) => this.own.grant(base) });
     this.own = new OwnReservation({
       post,
-      offer: (leader, data) => (leader === this.#id ? this.#offer(leader, data) : transport.forward(leader, [data])),
-      request: (leader, request, base) => this.#tell(leader, request, base),
+      offer: (data) => mayAppend() && this.reservations.offer(data),
+      request: (request, base) => this.reservations.request(request, base, monotonic()),
     });
   }
 
@@ -57,31 +47,5 @@ export class DryRuns {
     } else {
       this.own.take(message, monotonic());
     }
-  }
-
-  /** Takes a follower's entry of writes, and its other entries during a reservation. Returns false for the rest. */
-  takeForwarded(from: NodeId, data: readonly Uint8Array[]): boolean {
-    const [first] = data;
-    if (first === undefined || !isWrites(first)) return this.reservations.hold(from, data);
-    this.#offer(from, first);
-    return true;
-  }
-
-  takeControl(from: NodeId, { request, base }: ControlValue): void {
-    if (typeof base !== 'number') return;
-    if (request === 'grant') this.own.grant(base);
-    else if (request === 'ask' || request === 'renew' || request === 'release')
-      this.reservations.request(from, request, base, this.#parts.monotonic());
-  }
-
-  #offer(from: NodeId, data: Uint8Array): boolean {
-    return this.#parts.mayAppend() && this.reservations.offer(from, data);
-  }
-
-  #tell(to: NodeId, request: ReservationRequest | 'grant', base: number): boolean {
-    const value = { kind: RESERVATION, request, base };
-    if (to !== this.#id) return this.#parts.transport.control(to, value);
-    this.takeControl(to, value);
-    return true;
   }
 }

@@ -29,7 +29,7 @@ type Lease = Readonly<Record<'term' | 'until' | 'boot' | 'version' | 'first' | '
 
 export interface ForwardLeaseParts {
   readonly raft: Pick<RaftNode, 'role' | 'term' | 'leader' | 'status'>;
-  readonly transport: Pick<Transport, 'control' | 'hasForwardLeases'>;
+  readonly transport: Pick<Transport, 'control'>;
   readonly monotonic: () => number;
 }
 
@@ -60,7 +60,7 @@ export class ForwardLeases {
 
   offer(to: NodeId, hasDropped = false): void {
     const { raft, transport, monotonic } = this.#parts;
-    if (raft.role !== 'leader' || !transport.hasForwardLeases(to)) return;
+    if (raft.role !== 'leader') return;
     const { boot = 0, version = 0 } = this.#leases.get(to) ?? {};
     const offer: Offer = { term: raft.term, clock: monotonic(), boot, version };
     if (transport.control(to, { kind: FORWARD_OFFER, ...offer, hasDropped }, undefined, true))
@@ -86,11 +86,10 @@ export class ForwardLeases {
   }
 
   #covers(from: NodeId, data: Uint8Array): boolean {
-    const { raft, transport, monotonic } = this.#parts;
+    const { raft, monotonic } = this.#parts;
     const { boot, sequence } = readEntryHead(data);
     const lease = this.#leases.get(from);
-    // The node may have restarted with an earlier release.
-    if (lease === undefined || Number(boot) > lease.boot) return !transport.hasForwardLeases(from);
+    if (lease === undefined || Number(boot) > lease.boot) return false;
     const isWithdrawn = Number(boot) < lease.boot || (sequence >= lease.first && sequence <= lease.last);
     return lease.term === raft.term && monotonic() < lease.until && !isWithdrawn;
   }
@@ -129,7 +128,6 @@ export class OwnForwardLease {
   renew(leader: NodeId, boot: bigint): boolean {
     const { raft, transport, monotonic } = this.#parts;
     const offer = this.#offer;
-    if (!transport.hasForwardLeases(leader)) return true;
     if (offer?.term !== raft.term || monotonic() - offer.at > this.#leaseMs) return false;
     if (this.#isSent) return true;
     const lease: Lease = {

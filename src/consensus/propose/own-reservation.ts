@@ -1,15 +1,14 @@
 /**
- * This node's side of dry runs: gets reservations for the acceptor, passes its entry of writes to the leader, and
+ * The acceptor's side of dry runs: gets reservations for it, passes its entry of writes to the log, and
  * reports what has become of that. One entry is in flight at a time. The entry after its base decides it, so it may be
  * sent any number of times.
  *
- * Next: `offer` in reservations.ts on the leader, through dry-runs.ts. Reports go back to `take` in
+ * Next: `offer` in reservations.ts, through dry-runs.ts. Reports go back to `take` in
  * transactions/logged/dry-runs/queue.ts.
  */
 import type { FromConsensus, ReservationAction } from '../../rings/messages/consensus.js';
 import { UNCONFIRMED } from '../../rings/messages/log-entry.js';
 import { baseOf } from '../../rings/messages/writes-entry.js';
-import type { NodeId } from '../raft/entry.js';
 import type { ReservationRequest } from './reservations.js';
 
 /** An entry is sent again after this long, and after this much more for each MiB. */
@@ -18,9 +17,9 @@ const MIB = 1024 ** 2;
 
 export interface OwnReservationParts {
   readonly post: (message: FromConsensus) => void;
-  /** These two go to the leader, which may be this node. They return false if that is not possible now. */
-  readonly offer: (leader: NodeId, data: Uint8Array) => boolean;
-  readonly request: (leader: NodeId, request: ReservationRequest, base: number) => boolean;
+  /** Returns false if the log cannot take the entry now. */
+  readonly offer: (data: Uint8Array) => boolean;
+  readonly request: (request: ReservationRequest, base: number) => void;
 }
 
 /** Something that has yet to be answered. Times are on the monotonic clock. */
@@ -32,7 +31,7 @@ interface Outstanding {
 interface Flight extends Outstanding {
   readonly data: Uint8Array;
   readonly base: number;
-  /** The entry may be in some node's log. */
+  /** The entry may be in the log. */
   isSent: boolean;
 }
 
@@ -43,7 +42,6 @@ export class OwnReservation {
   /** The base of the granted reservation, and whether the acceptor knows of it. */
   #granted: number | undefined;
   #isAnnounced = false;
-  #leader: NodeId | '' = '';
 
   constructor(parts: OwnReservationParts) {
     this.#parts = parts;
@@ -62,34 +60,33 @@ export class OwnReservation {
       const { data } = message;
       this.#flight = { data, base: baseOf(data), since: now, dueAt: now, isSent: false };
     } else if (this.#granted !== undefined) {
-      this.#request(message.action, this.#granted);
+      this.#parts.request(message.action, this.#granted);
     }
     if (message.action !== 'renew' && this.#isAnnounced) this.#forgetGrant();
   }
 
-  /** The leader has opened a reservation. */
+  /** The log's side has opened a reservation. */
   grant(base: number): void {
     if (this.#isAnnounced) return;
     if (this.#wish !== undefined) this.#granted = base;
-    else this.#request('release', base);
+    else this.#parts.request('release', base);
   }
 
-  /** Call in every round. The entry goes first, or it would be taken for the end of the next reservation. */
-  pass(now: number, leader: NodeId | ''): void {
+  /** Call in every round in which this node leads. The entry goes first, or it would be taken for the end of the next reservation. */
+  pass(now: number): void {
     const flight = this.#flight;
-    this.#leader = leader;
-    if (leader === '') return;
     if (flight !== undefined && now >= flight.dueAt) {
-      if (!this.#parts.offer(leader, flight.data)) return;
+      if (!this.#parts.offer(flight.data)) return;
       flight.isSent = true;
       flight.dueAt = now + RESEND_MS * (1 + flight.data.length / MIB);
     }
     const wish = this.#wish;
-    if (wish !== undefined && this.#granted === undefined && now >= wish.dueAt && this.#request('ask', 0))
-      wish.dueAt = now + RESEND_MS;
+    if (wish === undefined || this.#granted !== undefined || now < wish.dueAt) return;
+    this.#parts.request('ask', 0);
+    wish.dueAt = now + RESEND_MS;
   }
 
-  /** Call when the leader has changed. */
+  /** Call after a new term or a rollback of the log. */
   passAgain(): void {
     if (this.#flight !== undefined) this.#flight.dueAt = 0;
     if (this.#wish !== undefined) this.#wish.dueAt = 0;
@@ -120,7 +117,7 @@ export class OwnReservation {
     if (this.#wish === undefined || this.#wish.since >= before) return;
     this.#wish = undefined;
     if (this.#granted !== undefined && !this.#isAnnounced) {
-      this.#request('release', this.#granted);
+      this.#parts.request('release', this.#granted);
       this.#forgetGrant();
     }
     this.#parts.post({ type: 'reservation', news: 'refused', error: `${reason()}: the write was not done` });
@@ -132,19 +129,9 @@ export class OwnReservation {
     if (this.#flight === undefined) this.expire(Number.POSITIVE_INFINITY, () => reason);
   }
 
-  /** A snapshot replaces the entries that would decide the one in flight. */
-  skipped(): void {
-    if (this.#flight?.isSent === true)
-      this.#fail(this.#flight, 'UNKNOWNOUTCOME this node was far behind: the write may be done');
-  }
-
   #fail({ base }: Flight, error: string): void {
     this.#flight = undefined;
     this.#parts.post({ type: 'reservation', news: 'failed', base, error });
-  }
-
-  #request(request: ReservationRequest, base: number): boolean {
-    return this.#leader !== '' && this.#parts.request(this.#leader, request, base);
   }
 
   #forgetGrant(): void {

@@ -2,8 +2,9 @@
  * On the leader, stamps entries with a time that never decreases and proposes them (next: raft/propose.ts). Also
  * proposes the genesis entry, a higher feature level, and tick entries when a shard needs the time.
  */
+
 import type { SteadyClock } from '../../base/steady-clock.js';
-import { IDLE_LOG_LEVEL } from '../../config/commands/levels.js';
+import { LOWEST_LEVEL } from '../../config/commands/levels.js';
 import {
   ENTRY_HEADER,
   ENTRY_KIND,
@@ -124,7 +125,7 @@ export class Proposer {
     if (shards.some(({ nextExpiry }) => nextExpiry > this.#ticked.timeMs && nextExpiry <= timeMs)) return true;
     if (timeMs - Math.max(this.#stampedMs, applier.timeMs) < this.#settings.idleTickMs) return false;
     // The last write's time may not have reached the due shards of a node that divides its keys differently.
-    if (applier.level < IDLE_LOG_LEVEL || raft.lastIndex !== this.#ticked.index) return true;
+    if (raft.lastIndex !== this.#ticked.index) return true;
     if (Math.abs(offsetMs - this.#ticked.offsetMs) > JUMP_MS) return true;
     // While the wall clock is behind, a restart continues from the last entry's time, and keys would live longer.
     const horizonMs = clock.ahead === 0 ? timeMs : Number.MAX_VALUE;
@@ -139,14 +140,15 @@ export class Proposer {
 
   /**
    * On the leader, proposes the highest feature level that all members support. Returns true until it is applied. An
-   * unreachable member prevents it, whatever it supported before: it may come back with an older release.
+   * unreachable member prevents it, whatever it supported before: it may come back with an older release. But no
+   * node below LOWEST_LEVEL passes the handshake, so that level needs only a majority.
    */
   raiseLevel(): boolean {
     const { raft, applier, wake } = this.#parts;
     if (raft.role !== 'leader' || applier.level >= this.#settings.maxLevel) return false;
     const { term, isMembershipCommitted } = raft.status;
     // An uncommitted removal of a node with an older release may still be undone.
-    const level = isMembershipCommitted ? this.#commonLevel(0) : 0;
+    const level = isMembershipCommitted ? this.#commonLevel(LOWEST_LEVEL) : LOWEST_LEVEL;
     if (level > this.neededLevel && this.#proposeOwn(LOG_LEVEL, level)) {
       this.#raised = { level, term };
       wake();

@@ -52,15 +52,14 @@ export class ProposalRouter {
     this.#parts = parts;
     this.deposal = new Deposal(tickMs, post);
     this.forwardLeases = new ForwardLeases(tickMs, parts);
-    this.dryRuns = new DryRuns(settings, {
+    this.dryRuns = new DryRuns(tickMs, {
       ...parts,
       mayAppend,
-      resume: (from, data) => this.takeForwarded(from, data),
       refusal: (bytes) => (bytes <= this.#entryBytesMax ? undefined : NO_DISK_ROOM),
     });
     this.sequencer = new Sequencer(settings, {
       ...parts,
-      mayAppend: () => mayAppend() && this.dryRuns.reservations.holder === undefined,
+      mayAppend: () => mayAppend() && !this.dryRuns.reservations.isOpen,
       admits: (from, data) => (from === id ? own.admits(data) : this.forwardLeases.admits(from, data)),
       entryBytesMax: () => this.#entryBytesMax,
     });
@@ -92,7 +91,7 @@ export class ProposalRouter {
 
   /** The node whose scripts block the log, if any. */
   get holder(): NodeId | undefined {
-    return this.sequencer.runsFor ?? this.dryRuns.reservations.holder;
+    return this.sequencer.runsFor ?? (this.dryRuns.reservations.isOpen ? this.#settings.id : undefined);
   }
 
   get #entryBytesMax(): number {
@@ -114,8 +113,7 @@ export class ProposalRouter {
   /** Takes a follower's proposals. The follower resends those that are dropped here. */
   takeForwarded(from: NodeId, data: readonly Uint8Array[]): void {
     this.lockPermit.withoutLocks(() => {
-      if (this.#parts.applier.genesis === undefined) return;
-      if (!this.dryRuns.takeForwarded(from, data)) this.sequencer.add(from, data);
+      if (this.#parts.applier.genesis !== undefined) this.sequencer.add(from, data);
     });
   }
 
@@ -132,10 +130,10 @@ export class ProposalRouter {
     }
     this.dryRuns.reservations.review(now);
     // A dry run's entry goes first, because it is valid only directly after its base.
-    this.dryRuns.own.pass(now, leader);
+    if (leader === this.#settings.id) this.dryRuns.own.pass(now);
     this.sequencer.append();
     if (leader !== '') own.pass(now, leader, this.#send);
-    this.dryRuns.reservations.grantNext(now);
+    this.dryRuns.reservations.grantNext();
   }
 
   readonly #send = (leader: NodeId, data: readonly Uint8Array[]): boolean => {

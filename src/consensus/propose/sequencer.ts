@@ -42,7 +42,7 @@ export interface SequencerParts {
   /** As of the last entry that has been applied. */
   readonly origins: Origins;
   readonly post: (message: FromConsensus) => void;
-  /** Whether the log can be written, and no node has reserved it (reservations.ts). */
+  /** Whether the log can be written, and is not reserved (reservations.ts). */
   readonly mayAppend: () => boolean;
   /** False for a proposal that its node may have withdrawn (forward-leases.ts). It is asked just before the append. */
   readonly admits: (from: NodeId, data: Uint8Array) => boolean;

@@ -62,8 +62,11 @@ export class Nearness {
 
   noteSent(message: Message, now: number): void {
     if (message.type === 'heartbeat') {
-      const peer = this.#peers.get(message.to) ?? { heartbeats: new Timings(), appends: new Timings(), quiet: 0 };
-      this.#peers.set(message.to, peer);
+      const peer = this.#peers.getOrInsertComputed(message.to, () => ({
+        heartbeats: new Timings(),
+        appends: new Timings(),
+        quiet: 0,
+      }));
       peer.heartbeats.sent(message.tick, now);
       // Without writes, a node that was slow once must not count as slow for ever.
       if (++peer.quiet > SAMPLES) peer.appends.forgetOldest();

@@ -9,7 +9,7 @@ import type { ReadState } from '../raft/ready.js';
 
 /**
  * Whether the leader answers a request only when the entries that it has logged so far are committed
- * (propose/uncommitted.ts). This is the lowest bit of its number, so that older releases can take it as any other.
+ * (propose/uncommitted.ts). This is the lowest bit of its number.
  */
 export const isStrict = (request: number): boolean => request % 2 === 1;
 
@@ -121,7 +121,6 @@ export class Reads {
       if (first.index < 0 || first.index > applied || shards.some((shard) => shard.hasBacklog)) break;
       this.#pending.shift();
       number = first.number;
-      // A leader of an older release names none.
       if (isStrict(first.request)) safeMs = first.safeMs ?? time();
     }
     if (number === 0) return;

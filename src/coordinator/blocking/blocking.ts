@@ -342,7 +342,7 @@ export class Blocking implements LockUser {
   #updateFramer(): void {
     const { acceptor, replication } = this.#server;
     const diverted = replication() === undefined ? DIVERTS_ALL : DIVERTS_WAKING;
-    acceptor.engine.unsigned[(WAITS + DIVERTED_WRITES) >> 2] = this.keys.isEmpty ? DIVERTS_NONE : diverted;
+    acceptor.engine.low.unsigned[(WAITS + DIVERTED_WRITES) >> 2] = this.keys.isEmpty ? DIVERTS_NONE : diverted;
   }
 
   #count({ frames }: Call, change: number): void {

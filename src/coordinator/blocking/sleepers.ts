@@ -53,7 +53,7 @@ export class Sleepers {
       return;
     }
     call.state = 'asleep';
-    sender.command.setAsleep(true);
+    sender.setAsleep(true);
     sender.onAnswered?.();
     if (!call.isBlocked) {
       const end = (how: BlockEnd): void => this.#interrupt(call, how);
@@ -81,7 +81,7 @@ export class Sleepers {
   wake(call: Call): void {
     debugAssert(call.state === 'asleep', 'only a sleeping call is woken');
     call.state = 'queued';
-    call.sender.command.setAsleep(false);
+    call.sender.setAsleep(false);
   }
 
   /** Repeats the checks that a call passed on arrival. Returns the error if it may no longer run. */
@@ -101,7 +101,7 @@ export class Sleepers {
   /** Call when a call has ended. */
   forget(call: Call): void {
     if (!call.isBlocked) return;
-    call.sender.command.setAsleep(false);
+    call.sender.setAsleep(false);
     // The rest of its pipeline follows the waits that have begun meanwhile.
     call.sender.renumberRead(++this.#server.acceptor.reads);
     clearTimeout(call.timer);

@@ -147,7 +147,7 @@ function countIn(counts: number[], index: number, change: number): number {
 }
 
 /** A shard's thread sees a new bit in time, because a lock round lies between this and the client's sleep. */
-function updateFilter({ bytes, words }: Engine, bit: number, isSet: boolean, keys: number): void {
+function updateFilter({ low: { bytes, words } }: Engine, bit: number, isSet: boolean, keys: number): void {
   const at = WAITS + WAIT_FILTER + (bit >> 3);
   const mask = 1 << (bit & 7);
   bytes[at] = isSet ? (bytes[at] as number) | mask : (bytes[at] as number) & ~mask;

@@ -7,6 +7,8 @@ import { textOf } from '../../acceptor/acl/latin1.js';
 import { type Answer, type CommandContext, NO_REPLY, Pieces } from '../../acceptor/clients/handler.js';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { SECOND } from '../../acceptor/scheduling/gate.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { isWord } from '../../config/commands/find-keys.js';
 import {
   isOnWholeDatabase,
@@ -27,7 +29,7 @@ import { hasKeys } from '../partition/routing/route-table.js';
 import { byteString } from '../transactions/eval/eval.js';
 import type { ScriptParts } from '../transactions/scripts/scripts.js';
 
-type Context = CommandContext<RequestParts & ClientParts & ScriptParts & LeaderlessParts>;
+type Context = CommandContext<RequestParts & SchedulingParts & ClientParts & ScriptParts & LeaderlessParts>;
 
 /** The subcommands of DEBUG that use the shards' keys of the connection's database. */
 const DEBUG_OF_KEYS = ['populate', 'object', 'digest-value', 'sdslen', 'listpack', 'quicklist', 'htstats-key'];
@@ -97,6 +99,8 @@ async function submit(context: Context, call: RegisterCall): Promise<Answer> {
   const { server, client } = context;
   const since = performance.now();
   if (!call.isRead && server.pause.mode !== undefined && !(await server.pause.waitForEnd(client))) return NO_REPLY;
+  // Of the gate's reasons, only this one is not about the log: the older cluster has registers of its own.
+  if (server.gate.isSecond) return new Failure(SECOND);
   const reply = await server.leaderless.ask(call);
   context.waited = (context.waited ?? 0) + performance.now() - since;
   const error = errorOf(reply);

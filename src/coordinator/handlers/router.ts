@@ -182,7 +182,7 @@ export class CommandRouter<Parts extends RouterParts>
 
   runQuickly(connection: Connection, frame: number): boolean {
     if (connection.isLeaderless) return this.#leaderless.take(connection, frame);
-    const take = this.#quickHandlers[this.#server.acceptor.engine.halves[(frame + FRAME_COMMAND) >>> 1] as number];
+    const take = this.#quickHandlers[this.#server.acceptor.engine.wordAt(frame + FRAME_COMMAND) & 0xffff];
     if (take !== undefined) return take(connection, frame);
     if (connection.exchanges.length !== 0) return false;
     this.#quick ??= this.#quickPublish();

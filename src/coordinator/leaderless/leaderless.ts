@@ -5,6 +5,8 @@
 
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { LOADING } from '../../acceptor/scheduling/gate.js';
+import { hasLog } from '../../config/index.js';
 import { NO_DATABASE } from '../../config/options/leaderless.js';
 import type {
   RegisterReplies,
@@ -13,6 +15,7 @@ import type {
   RegistersAllowed,
 } from '../../rings/messages/registers.js';
 import type { Groups } from '../partition/groups.js';
+import { staysOneGroup } from '../partition/protocol/map.js';
 
 export interface LeaderlessParts {
   readonly leaderless: Leaderless;
@@ -24,13 +27,15 @@ export type RegisterCall = Omit<RegisterRequest, 'number'>;
 export type OnReply = (reply: string) => void;
 
 type Post = (message: RegisterRequests | RegistersAllowed) => void;
-type Parts = Environment & RequestParts & { readonly groups: Pick<Groups, 'isPartitioned'> };
+type Parts = Environment & RequestParts & { readonly groups: Pick<Groups, 'map'> };
 
-export const NOT_PARTITIONED = 'a partitioned cluster has no leaderless database';
+const ENDED = '-UNKNOWNOUTCOME this node has left its group: the command may or may not take effect\r\n';
 
 export class Leaderless {
   /** Undefined without the option. */
   readonly database: number | undefined;
+  /** Also true while the node has no consensus thread, because it looks for its group: no key may go to the shards. */
+  readonly hasRegisters: boolean;
   readonly #server: Parts;
   #post: Post | undefined;
   #refusal = (): string | undefined => undefined;
@@ -46,17 +51,30 @@ export class Leaderless {
     const { leaderlessDatabase } = server.config.current;
     this.#server = server;
     this.database = leaderlessDatabase === NO_DATABASE ? undefined : leaderlessDatabase;
+    this.hasRegisters = this.database !== undefined && hasLog(server.config.current);
     if (this.database !== undefined) server.acceptor.records.useLeaderless(this.database);
   }
 
-  get hasRegisters(): boolean {
-    return this.#post !== undefined;
+  /** Why this node's cluster can have no leaderless database, if the node has the option. */
+  get misfit(): string | undefined {
+    const { map } = this.#server.groups;
+    if (this.database === undefined || map === undefined || staysOneGroup(map)) return undefined;
+    return `leaderless-database needs replicas all, but this cluster was founded with replicas ${map.replicas}. Start without it`;
   }
 
-  /** Connects the consensus thread, before any client is served. `refusal` has an error while that is stuck. */
+  /** Connects the consensus thread. `refusal` has an error while that is stuck. */
   attach(post: Post, refusal = this.#refusal): void {
     this.#refusal = refusal;
     this.#post = post;
+  }
+
+  /** Call when that thread has ended, and so answers nothing more. The next one must be allowed anew. */
+  detach(): void {
+    this.#post = undefined;
+    this.#isAllowed = false;
+    this.#unsent = [];
+    const numbers = [...this.#waiting.keys()];
+    this.take({ numbers, replies: numbers.map(() => ENDED) });
   }
 
   submit({ key, args, protocol, isRead, rules, flags }: RegisterCall, onReply: OnReply): void {
@@ -73,7 +91,7 @@ export class Leaderless {
   readonly #send = (): void => {
     const requests = this.#unsent;
     this.#unsent = [];
-    const error = this.#refusal();
+    const error = this.#post === undefined ? LOADING : this.#refusal();
     if (error === undefined) this.#post?.({ type: 'register-requests', requests });
     else this.take({ numbers: requests.map(({ number }) => number), replies: requests.map(() => `-${error}\r\n`) });
   };
@@ -87,21 +105,24 @@ export class Leaderless {
     }
   }
 
-  /** Allows the registers once they would hide no key. Call periodically while the shards have their data. */
+  /**
+   * Allows the registers while they would hide no key. A node that lacks the option can write one at any time before
+   * they begin. Call periodically while the shards have their data.
+   */
   review(): void {
-    if (this.#post === undefined || this.#isAllowed) return;
+    if (this.#post === undefined) return;
     const obstacle = this.#findObstacle(this.database as number);
     if (obstacle !== '' && obstacle !== this.#obstacle)
       this.#server.log.warning(`The leaderless database can't be used: ${obstacle}`);
     this.#obstacle = obstacle;
-    this.#isAllowed = obstacle === '';
-    if (this.#isAllowed) this.#post({ type: 'registers-allowed' });
+    const isAllowed = obstacle === '';
+    if (isAllowed !== this.#isAllowed) this.#post({ type: 'registers-allowed', isAllowed });
+    this.#isAllowed = isAllowed;
   }
 
   #findObstacle(database: number): string {
-    const { groups, ports } = this.#server;
-    if (groups.isPartitioned) return `${NOT_PARTITIONED}. Restart without leaderless-database`;
-    if (ports.every(({ engine }) => engine.exports.keysIn(database) === 0)) return '';
+    if (this.misfit !== undefined) return this.misfit;
+    if (this.#server.ports.every(({ engine }) => engine.exports.keysIn(database) === 0)) return '';
     return (
       `database ${database} has ordinary keys. Choose another number, or restart without leaderless-database ` +
       'and move or delete them first'

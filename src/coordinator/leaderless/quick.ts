@@ -9,6 +9,7 @@ import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import { QUICK_LEADERLESS } from '../../acceptor/connection/special-states.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { isRefusal } from '../../acceptor/stats/command-stats.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { ARGS_AT_ONCE } from '../../acceptor/turn/acceptor-requests.js';
@@ -23,7 +24,7 @@ import type { ScriptParts } from '../transactions/scripts/scripts.js';
 import { callOf, errorOf } from './calls.js';
 import type { LeaderlessParts } from './leaderless.js';
 
-type Parts = RequestParts & ClientParts & StatsParts & ScriptParts & LeaderlessParts;
+type Parts = RequestParts & SchedulingParts & ClientParts & StatsParts & ScriptParts & LeaderlessParts;
 
 /** The router checks the size of a request with more. */
 const BYTES_MAX = 256 * 1024;
@@ -33,11 +34,14 @@ const UNIT_LIMIT_MAX = 256;
 export class QuickLeaderless {
   readonly #server: Parts;
   /** The acceptor's memory. */
-  readonly #bytes: Buffer;
+  #bytes!: Buffer;
 
   constructor(server: Parts) {
     this.#server = server;
-    this.#bytes = bufferOver(server.acceptor.engine.bytes);
+    const { engine } = server.acceptor;
+    engine.follow(() => {
+      this.#bytes = bufferOver(engine.bytes);
+    });
   }
 
   /** Returns whether it has taken the request at address `frame`. Only its arity and the login have been checked. */
@@ -61,8 +65,8 @@ export class QuickLeaderless {
   }
 
   #mayTake(connection: Connection, command: Command): boolean {
-    const { leaderless, acceptor } = this.#server;
-    if (!leaderless.hasRegisters || !acceptor.states.allow(QUICK_LEADERLESS, connection)) return false;
+    const { leaderless, acceptor, gate } = this.#server;
+    if (!leaderless.hasRegisters || gate.isSecond || !acceptor.states.allow(QUICK_LEADERLESS, connection)) return false;
     return runsScript(command) || (command.place === 'shard' && command.keys.length !== 0);
   }
 

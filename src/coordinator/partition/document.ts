@@ -74,15 +74,14 @@ export interface GroupsDocument {
   readonly cluster: string;
   /** With `replicas all`, the nodes that are to stay, but at least those that survive a failure. */
   readonly replicas: number;
-  /** `replicas all`. Earlier releases leave this out. */
-  readonly isOneGroup?: boolean;
+  /** `replicas all`. */
+  readonly isOneGroup: boolean;
   /** The reporting node's group. */
   readonly group: GroupId;
   readonly groups: readonly GroupDocument[];
-  /** By name. Earlier releases leave this out. */
-  readonly zones?: readonly ZoneDocument[];
-  /** Earlier releases leave this out. */
-  readonly fullDatabases?: readonly FullDatabase[];
+  /** By name. */
+  readonly zones: readonly ZoneDocument[];
+  readonly fullDatabases: readonly FullDatabase[];
   /** Groups are getting or exchanging nodes. */
   readonly isSeating: boolean;
   /** Bins are on their way to one group, because there are no more nodes than copies. */

@@ -6,7 +6,6 @@
 import { createHash } from 'node:crypto';
 import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Environment } from '../../acceptor/environment.js';
-import { ZONES_LEVEL } from '../../config/commands/levels.js';
 import { GOSSIP_MS } from '../../rings/messages/trouble.js';
 import type { Links } from './links/links.js';
 import {
@@ -140,9 +139,8 @@ export class Gossip {
     const groups = [...all.slice(this.#next), ...all.slice(0, this.#next)];
     for (const [i, group] of groups.entries()) {
       const { report, at, error } = this.heardOf(group);
-      const relays = (report?.level ?? 0) >= ZONES_LEVEL;
-      if (i < ASKED || !relays || error !== '' || elapsed() - at > OVERDUE_MS)
-        void this.#ask(group, relays && i < ASKED && groups.length > ASKED);
+      if (i < ASKED || report === undefined || error !== '' || elapsed() - at > OVERDUE_MS)
+        void this.#ask(group, report !== undefined && i < ASKED && groups.length > ASKED);
     }
     for (const group of this.#heard.keys()) {
       if (this.#replica.map === undefined || findGroup(this.#replica.map, group) !== undefined) continue;
@@ -169,7 +167,7 @@ export class Gossip {
     const others = this.#others();
     const part = others.length > ASKED ? JSON.stringify(partOf(map, ({ id }) => changed.includes(id))) : undefined;
     const sendWhole = (node: GroupNode): Promise<News> => this.#exchange(node, [JSON.stringify(this.#replica.map)]);
-    // A node refuses the part if it does not know all owners, or has an earlier release.
+    // A node refuses the part if it does not know all owners.
     const sendPart = (node: GroupNode): Promise<unknown> =>
       this.#call(node, [WANTS_NO_MAP, part as string]).catch((error) =>
         error instanceof ReplyError ? sendWhole(node) : {},

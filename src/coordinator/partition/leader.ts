@@ -2,7 +2,6 @@
 
 import type { Environment } from '../../acceptor/environment.js';
 import { memoLast } from '../../base/memo.js';
-import { GUESTS_LEVEL } from '../../config/commands/levels.js';
 import type { ConsensusStatus } from '../../rings/messages/consensus.js';
 import type { BinSizes } from './bin-data.js';
 import { MemberWatch } from './member-watch.js';
@@ -102,7 +101,7 @@ export class Leader {
       maxBytes: config.current.maxmemory,
       fill: Number((data.liveBytes() / config.memoryBudget).toFixed(2)),
       evicts: data.evicts(),
-      knowsGuests: status.level >= GUESTS_LEVEL,
+      knowsGuests: true,
       level: status.level,
       commit: status.commitIndex,
       bins: this.meter.loadsOf(state),

@@ -1,7 +1,9 @@
 /** Connects the move protocol (protocol/mover.ts, protocol/importer.ts) to this node's log, data and links. */
+
 import { setTimeout as after } from 'node:timers/promises';
 import type { Environment } from '../../acceptor/environment.js';
 import type { PeerQuestions } from '../../acceptor/replication/peers/peer-questions.js';
+import { within } from '../../base/system/within.js';
 import { BIN_ABSENT } from '../../engine/layout/bins.js';
 import type { Gossip } from './gossip.js';
 import type { Link } from './links/link.js';
@@ -111,7 +113,7 @@ export class Moves {
 
   async #settleAll(move: number): Promise<void> {
     const peers = this.#parts.replication()?.peers.ask(SETTLED, Buffer.from(String(move)));
-    await Promise.race([Promise.all([peers, this.settleRequests()]), after(SETTLE_MS, undefined, { ref: false })]);
+    await within(SETTLE_MS, Promise.all([peers, this.settleRequests()]));
   }
 
   /** Called periodically on the leader. */
@@ -164,13 +166,6 @@ const BEGIN_MS = 60_000;
 function remoteTarget({ now }: Environment, links: Links, group: GroupId, prepare: () => Promise<void>): Target {
   // All chunks take one connection. On a second, they could overtake each other, or a failure could go unreported.
   let link: Link;
-  let takesAhead = true;
-  let last: Promise<unknown> = Promise.resolve();
-  const load: Target['load'] = async (token, chunk) => {
-    const words = ['GROUP', 'LOAD', token, chunk];
-    last = takesAhead ? link.call([...words, 'AHEAD']) : last.then(() => link.call(words));
-    await last;
-  };
   return {
     begin: async ({ from, number, epoch, bins }) => {
       const words = ['GROUP', 'IMPORT', from, number, epoch, ...bins];
@@ -179,18 +174,11 @@ function remoteTarget({ now }: Environment, links: Links, group: GroupId, prepar
         timeoutMs: BEGIN_MS,
         isPatient: true,
       });
-      const token = Number(reply);
       link = used;
-      await load(token, new Uint8Array(0)).catch((error: Error) => {
-        // An earlier release gets each chunk when it has stored the one before.
-        if (!error.message.includes('wrong number of arguments')) throw error;
-        takesAhead = false;
-        last = Promise.resolve();
-      });
       await prepare();
-      return token;
+      return Number(reply);
     },
-    load,
+    load: async (token, chunk) => void (await link.call(['GROUP', 'LOAD', token, chunk, 'AHEAD'])),
     decide: async ({ from, number }, accepts) => {
       const words = accepts ? ['ACCEPT', from, number, Math.ceil(now())] : ['REFUSE', from, number];
       // A refusal must not queue behind the chunk that has failed. The limit is short, because clients wait meanwhile.

@@ -4,7 +4,6 @@ import type { Answer } from '../../acceptor/clients/handler.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { Replication } from '../../acceptor/replication/replication.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import { GROUPS_LEVEL, levelRefusal } from '../../config/commands/levels.js';
 import { COMMANDS, type Command } from '../../config/commands/table.js';
 import { ROUTE_ELSEWHERE } from '../../engine/layout/bins.js';
 import { Failure, OK } from '../../rings/messages/value.js';
@@ -51,10 +50,8 @@ export class GroupReplica implements GroupLog {
   }
 
   async propose(change: Change): Promise<void> {
-    const { gate, replication } = this.#parts;
-    const log = replication();
+    const log = this.#parts.replication();
     if (log === undefined) throw new Error('this server keeps no log');
-    if (gate.level < GROUPS_LEVEL) throw new Error(levelRefusal('a partitioned cluster', GROUPS_LEVEL, gate.level));
     const answer = await log.run(GROUP_CHANGE, [Buffer.from(JSON.stringify(change))], { database: 0, protocol: 2 });
     if (answer instanceof Failure) throw new Error(answer.text.replace(/^ERR /, ''));
   }

@@ -76,7 +76,7 @@ export class Info implements Inquiry {
   *reply([kind]: Round, parts: readonly Part[], writer: Writer): Steps<Round | undefined> {
     if (kind !== REPEATED) this.#counted = parts;
     if (kind !== REPEATED && this.#sum('failures') !== 0) return [REPEATED];
-    const [failed] = parts.flatMap(({ found }) => found).sort((a, b) => a.key.compare(b.key));
+    const [failed] = parts.flatMap(({ found }) => found).sort((a, b) => b.rank - a.rank || a.key.compare(b.key));
     const { name, on, prefixes, fields, stopWords, hasOwnStopWords, score } = this.#definition;
     const attributes: Value[] = [];
     for (const field of fields) {

@@ -24,7 +24,7 @@ export type Round = readonly [kind: number, ...statistics: number[]];
 export const FIRST = 0;
 /** Asks for what the first round has left out. */
 export const REPEATED = 1;
-/** Also asks for statistics. An older release takes it for the first round. */
+/** Also asks for statistics. */
 export const SURVEY = 2;
 
 /** The time limit of a search without TIMEOUT. */
@@ -33,8 +33,6 @@ export const TIMEOUT_MS = 10_000;
 export interface Inquiry {
   /** The request says TIMEOUT 0. */
   readonly isUnlimited?: boolean;
-  /** The results are ordered by how often the query's words occur, where Redis would use BM25. */
-  readonly countsWords?: boolean;
   readonly firstRound: Round;
   /** `share` is the fraction of all bins that one shard searches. */
   plan(round: Round, share: number): Plan;

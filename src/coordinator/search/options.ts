@@ -35,8 +35,7 @@ export class SearchOptions implements QueryOptions {
   count = 10;
   timeoutMs: number | undefined;
   hasScores = false;
-  /** Without a scorer, words are counted. Programs written for 0.2.0 depend on that order. */
-  scorer: (typeof SCORERS)[number] | undefined;
+  scorer: (typeof SCORERS)[number] = 'BM25STD';
   /** FILTER and GEOFILTER. */
   readonly filters: Query[] = [];
   readonly #fields: readonly Field[];
@@ -51,7 +50,6 @@ export class SearchOptions implements QueryOptions {
       if (!this.#readFlag(option) && !this.#read(option, words))
         throw new Failure(`ERR Unknown argument \`${shown(word)}\``);
     }
-    if (this.hasScores) this.scorer ??= 'BM25STD';
     this.hasContent &&= this.returned?.size !== 0;
     if (this.dialect > 2 && on === 'JSON' && this.hasContent) throw absent(`DIALECT ${this.dialect} for JSON content`);
   }

@@ -73,6 +73,8 @@ export interface Plan {
   readonly timeoutMs: number;
   /** The limit begins only once the index has caught up. */
   readonly waitsForIndex?: boolean;
+  /** Fails if a document is too large to index. */
+  readonly needsAll?: boolean;
   /** Instead of searching: finds the documents that could not be indexed (`failureOf`), or fills in the statistics. */
   readonly task?: 'findFailed' | 'countWords' | 'estimateRecall' | undefined;
   /** The scored clauses, and their places among the statistics (ranking.ts). */

@@ -7,17 +7,7 @@
 import { PROBES_MAX } from '../../engine/layout/search.js';
 import { type ByteString, type Definition, type Field, foldCase, shown, type VectorField } from './definition.js';
 import type { Probe, Query } from './plan.js';
-import {
-  NAME,
-  numberOf,
-  QUERY_BYTES_MAX,
-  type Readings,
-  readingsOf,
-  Scanner,
-  unescaped,
-  WORD,
-  WORDS,
-} from './scanner.js';
+import { NAME, numberOf, punctuationUnescaped, QUERY_BYTES_MAX, Scanner, unescaped, WORD, WORDS } from './scanner.js';
 import { circle, comparison, quoted, range, starred, tag, vector, WILDCARD, type Word } from './values.js';
 
 /** The shards evaluate a query recursively. */
@@ -77,10 +67,6 @@ export function joined(kind: 'and' | 'or', nodes: readonly Node[]): Node {
     else if (node !== undefined) children.push(node);
   }
   return children.length > 1 ? { kind, children } : children[0];
-}
-
-function anyOf(readings: Readings, queryOf: (word: ByteString) => Query): Query {
-  return readings.length === 1 ? queryOf(readings[0]) : { kind: 'or', children: readings.map(queryOf) };
 }
 
 function depthOf(query: Query): number {
@@ -257,11 +243,11 @@ class Parser {
     return this.#stopWords.includes(/[\x80-\xff]/.test(word) ? foldCase(word) : word.toLowerCase());
   }
 
-  #word(): Readings | undefined {
+  #word(): ByteString | undefined {
     const word = this.#in.match(WORD);
-    if (word !== undefined) return [unescaped(word)];
+    if (word !== undefined) return unescaped(word);
     const parameter = this.#in.wordParameter();
-    return parameter === undefined ? undefined : readingsOf(parameter);
+    return parameter === undefined ? undefined : punctuationUnescaped(parameter);
   }
 
   #countPattern(): void {
@@ -269,17 +255,13 @@ class Parser {
       this.#in.fail(`Query has more than ${PATTERNS_MAX} prefixes, suffixes, infixes and fuzzy words`);
   }
 
-  #leaf(fields: readonly number[], { kind, readings }: Word, isStemmed = false): Query {
+  #leaf(fields: readonly number[], { kind, text: word }: Word, isStemmed = false): Query {
     if (kind !== 'exact') this.#countPattern();
     if (fields.length === 0) return NONE;
-    const isEmpty = readings[0] === '';
+    const isEmpty = word === '';
     if (isEmpty && !fields.some((field) => this.#fields[field]?.indexesEmpty))
       this.#in.fail('An empty value needs a field with INDEXEMPTY');
-    return anyOf(readings, (word) => ({
-      kind: isStemmed && kind === 'exact' && !isEmpty ? 'stemmed' : kind,
-      fields,
-      word,
-    }));
+    return { kind: isStemmed && kind === 'exact' && !isEmpty ? 'stemmed' : kind, fields, word };
   }
 
   /** In dialect 1, plain words that follow one another bind most tightly. */
@@ -291,7 +273,7 @@ class Parser {
     const nodes: Node[] = [];
     for (;;) {
       const word = starred(scanner, () => this.#word());
-      const isStopWord = word.kind === 'exact' && this.#isStopWord(word.readings[0]);
+      const isStopWord = word.kind === 'exact' && this.#isStopWord(word.text);
       if (!isStopWord) nodes.push(this.#leaf(fields, word, !this.#options.isVerbatim));
       else if (this.#options.keepsStopWords) nodes.push(NONE);
       scanner.peek();
@@ -303,7 +285,7 @@ class Parser {
   #phrase(scope: Scope): Node {
     const fields = this.#textFields(scope);
     const text = quoted(this.#in) ?? this.#in.fail();
-    if (text === '') return this.#leaf(fields, { kind: 'exact', readings: [''] });
+    if (text === '') return this.#leaf(fields, { kind: 'exact', text });
     const words: ByteString[] = [];
     for (const [escaped] of text.matchAll(WORDS)) {
       this.#count();
@@ -312,7 +294,7 @@ class Parser {
       else if (this.#options.keepsStopWords) return NONE;
     }
     if (words.length > 1) return fields.length === 0 ? NONE : { kind: 'phrase', fields, words };
-    return words[0] === undefined ? undefined : this.#leaf(fields, { kind: 'exact', readings: [words[0]] });
+    return words[0] === undefined ? undefined : this.#leaf(fields, { kind: 'exact', text: words[0] });
   }
 
   #fuzzy(scope: Scope): Query {
@@ -320,11 +302,11 @@ class Parser {
     const fields = this.#textFields(scope);
     let edits = 0;
     while (edits < EDITS_MAX && scanner.take('%')) edits++;
-    const readings = this.#word();
-    if (!readings?.[0]) return scanner.fail();
+    const word = this.#word();
+    if (!word) return scanner.fail();
     scanner.expect('%'.repeat(edits));
     this.#countPattern();
-    return fields.length === 0 ? NONE : anyOf(readings, (word) => ({ kind: 'fuzzy', fields, word, edits }));
+    return fields.length === 0 ? NONE : { kind: 'fuzzy', fields, word, edits };
   }
 
   #tags(scope: Scope): Node {

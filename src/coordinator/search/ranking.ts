@@ -2,6 +2,7 @@
  * The statistics of BM25 (engine/search/ranking.ts), which are those of all shards together. A plan has a *slot* for
  * each: the length of the documents, a rarity for all patterns, and then each form of each word.
  */
+import { sumOf } from '../../base/sum.js';
 import { STEMMED_FORMS } from '../../engine/layout/search.js';
 import type { Field } from './definition.js';
 import type { Part, Plan, Query } from './plan.js';
@@ -55,12 +56,11 @@ export class Ranking {
     return { query: { kind: 'or', children: [...slots.keys()] }, slots, statistics: Array(this.#size).fill(0) };
   }
 
-  /** From the replies to that round: the average length, and the rarities. Empty if a node of an older release has replied. */
+  /** From the replies to that round: the average length, and the rarities. */
   static statisticsOf(parts: readonly Part[]): number[] {
-    if (parts.some(({ statistics }) => statistics === undefined)) return [];
-    const documents = parts.reduce((sum, { total }) => sum + total, 0);
+    const documents = sumOf(parts, ({ total }) => total);
     return Array.from(parts[0]?.statistics ?? [], (_, slot) => {
-      const count = parts.reduce((sum, { statistics }) => sum + (statistics?.[slot] as number), 0);
+      const count = sumOf(parts, ({ statistics }) => statistics?.[slot] as number);
       if (slot === 0) return count / Math.max(documents, 1);
       if (slot === PATTERN_SLOT) return 1;
       // A rarity of 0 saves the shards from looking for a form that no document has.

@@ -1,5 +1,6 @@
 /** Where the acceptor and the units begin FT.SEARCH and FT.INFO. */
 
+import { toLatin1 } from '../../base/system/bytes.js';
 import type { Command } from '../../config/commands/table.js';
 import { Failure } from '../../rings/messages/value.js';
 import { type ByteString, type Definition, shown } from './definition.js';
@@ -23,7 +24,7 @@ export function checkRequest<T>(args: readonly T[], lengthOf: (arg: T) => number
 
 export function wordsOf(args: readonly Uint8Array[]): ByteString[] {
   checkRequest(args, ({ length }) => length);
-  return args.map(({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length).toString('latin1'));
+  return args.map(toLatin1);
 }
 
 /** Libraries compare these texts. */

@@ -22,17 +22,8 @@ const SPACE = /[\0-\x20]*/y;
 
 export const unescaped = (text: ByteString): ByteString => text.replace(/\\(.)/gs, '$1');
 
-/** The words that a text may mean, any of which matches. Redis's reading comes first. */
-export type Readings = readonly [ByteString, ...ByteString[]];
-
-/**
- * For parameters and quoted tags. In Redis's reading, a backslash stays unless punctuation or a space follows. Programs
- * for ringshard 0.2.0 rely on the `other` one.
- */
-export function readingsOf(text: ByteString, other: ByteString = text): Readings {
-  const inRedis = text.replace(/\\([\t-\r -/:-@[-`{-~])/g, '$1');
-  return inRedis === other ? [inRedis] : [inRedis, other];
-}
+/** For parameters and quoted tags. As in Redis, a backslash stays unless punctuation or a space follows. */
+export const punctuationUnescaped = (text: ByteString): ByteString => text.replace(/\\([\t-\r -/:-@[-`{-~])/g, '$1');
 
 /** NaN unless the whole text is a number. */
 export function numberOf(text: ByteString): number {

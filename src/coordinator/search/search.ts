@@ -113,11 +113,8 @@ export class Search implements Inquiry {
   readonly #content: Plan['content'];
   /** With all fields of a hash: the field of SORTBY, if it has an alias. */
   #alias: { readonly name: Buffer; readonly path: Buffer } | undefined;
-  /** Whether the reply depends on the scores of words. */
-  readonly #scoresWords: boolean;
-  /** Set if those are BM25's. */
+  /** Set if the reply depends on the scores of words. */
   readonly #ranking: Ranking | undefined;
-  readonly countsWords: boolean;
 
   /** `args` begin with the query. Throws a Failure. */
   constructor(definition: Definition, [query = '', ...args]: readonly ByteString[]) {
@@ -130,10 +127,9 @@ export class Search implements Inquiry {
     if (probe >= 0) this.#order = { by: 'distance', probe, descends };
     else this.#order = sortBy === undefined ? { by: 'score' } : { by: 'field', descends };
     this.#content = hasContent ? this.#chooseColumns() : [];
-    this.#scoresWords = scorer !== 'DOCSCORE' && count !== 0 && (hasScores || this.#order.by === 'score');
-    const isRanked = this.#scoresWords && scoresText(this.#parsed.query, definition.fields);
-    this.#ranking = isRanked && scorer === 'BM25STD' ? new Ranking(this.#parsed.query, definition.fields) : undefined;
-    this.countsWords = isRanked && scorer === undefined;
+    const needsScores = scorer !== 'DOCSCORE' && count !== 0 && (hasScores || this.#order.by === 'score');
+    const isRanked = needsScores && scoresText(this.#parsed.query, definition.fields);
+    this.#ranking = isRanked ? new Ranking(this.#parsed.query, definition.fields) : undefined;
     this.firstRound = [this.#ranking === undefined ? FIRST : SURVEY];
   }
 
@@ -185,7 +181,7 @@ export class Search implements Inquiry {
 
   plan([kind, ...statistics]: Round, share: number): Plan {
     const { offset, count, filters, timeoutMs } = this.#options;
-    const limit = { timeoutMs: timeoutMs ?? TIMEOUT_MS, waitsForIndex: timeoutMs === undefined };
+    const limit = { timeoutMs: timeoutMs ?? TIMEOUT_MS, waitsForIndex: timeoutMs === undefined, needsAll: true };
     if (kind === SURVEY && this.#ranking !== undefined)
       return { ...NO_DOCUMENTS, ...this.#ranking.counting(), ...limit, task: 'countWords' };
     const { query, probes, nearest } = this.#parsed;
@@ -201,8 +197,7 @@ export class Search implements Inquiry {
       skip: this.#sortsAgain ? 0 : Math.min(ranks.skip, nearest?.count ?? ranks.skip),
       content: count === 0 ? [] : this.#content,
       ...limit,
-      // With statistics, a word without a slot scores 0, and its first occurrence ends the scan.
-      ...(this.#scoresWords ? this.#ranking?.scoring(statistics) : { statistics: [0] }),
+      ...this.#ranking?.scoring(statistics),
     };
   }
 

@@ -1,10 +1,10 @@
 /** What stands in a query's braces and brackets: tags, ranges, circles and vectors. */
 import type { ByteString, VectorField } from './definition.js';
-import { type Readings, readingsOf, type Scanner, unescaped } from './scanner.js';
+import { punctuationUnescaped, type Scanner, unescaped } from './scanner.js';
 
 export interface Word {
   readonly kind: 'exact' | 'prefix' | 'suffix' | 'infix';
-  readonly readings: Readings;
+  readonly text: ByteString;
 }
 
 interface Range {
@@ -32,24 +32,24 @@ export function quoted(scanner: Scanner): ByteString | undefined {
 }
 
 /** A word with its stars. `read` returns undefined if there is no word. */
-export function starred(scanner: Scanner, read: () => Readings | undefined): Word {
+export function starred(scanner: Scanner, read: () => ByteString | undefined): Word {
   const isOpen = scanner.take('*');
-  const readings = read() ?? scanner.fail();
+  const text = read() ?? scanner.fail();
   const goesOn = scanner.takeHere('*');
-  if (readings[0] === '' && (isOpen || goesOn)) scanner.fail('Syntax error', scanner.at - 1);
-  return { kind: isOpen ? (goesOn ? 'infix' : 'suffix') : goesOn ? 'prefix' : 'exact', readings };
+  if (text === '' && (isOpen || goesOn)) scanner.fail('Syntax error', scanner.at - 1);
+  return { kind: isOpen ? (goesOn ? 'infix' : 'suffix') : goesOn ? 'prefix' : 'exact', text };
 }
 
 export function tag(scanner: Scanner): Word {
   return starred(scanner, () => {
     const parameter = scanner.isModern ? scanner.wordParameter() : undefined;
-    if (parameter !== undefined) return readingsOf(parameter);
+    if (parameter !== undefined) return punctuationUnescaped(parameter);
     if (scanner.isModern && scanner.sees(WILDCARD)) scanner.fail('Wildcard patterns are not supported');
     if (scanner.sees(/["$]/y)) scanner.needsModern();
     const inQuotes = scanner.isModern ? quoted(scanner) : undefined;
-    if (inQuotes !== undefined) return readingsOf(inQuotes, unescaped(inQuotes));
+    if (inQuotes !== undefined) return punctuationUnescaped(inQuotes);
     const text = scanner.match(BARE_TAG)?.replace(/\\.|[\0-\x20]+/gs, (one) => (one[0] === '\\' ? one : ' '));
-    return text === undefined ? undefined : [unescaped(text)];
+    return text === undefined ? undefined : unescaped(text);
   });
 }
 

@@ -185,6 +185,7 @@ export function encodePlan(indexId: number, plan: Plan): Buffer {
     flag(order.by === 'nearest', L.PLAN_IS_NEAREST) |
     flag(content === 'all', L.PLAN_RETURNS_ALL) |
     flag(plan.waitsForIndex, L.PLAN_WAITS) |
+    flag(plan.needsAll, L.PLAN_NEEDS_ALL) |
     (task === undefined ? 0 : TASKS[task]);
   const references = [
     block.list([nodeRecord(block, plan.query, plan.slots)]),
@@ -215,8 +216,7 @@ export function decodeFound([numbers, key, text, content]: FoundReply): Found {
   return {
     key,
     rank: numbers.readDoubleLE(0),
-    // An older release sends none.
-    score: numbers.length < L.FOUND_NUMBERS_SIZE ? 0 : numbers.readDoubleLE(L.FOUND_NUMBERS_SIZE - 8),
+    score: numbers.readDoubleLE(L.FOUND_NUMBERS_SIZE - 8),
     value: text ?? (Number.isNaN(number) ? undefined : number),
     distances: Array.from({ length: L.PROBES_MAX }, (_, probe) => numbers.readFloatLE(16 + 4 * probe)),
     content: content ?? undefined,

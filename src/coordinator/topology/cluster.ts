@@ -43,12 +43,7 @@ export class Cluster {
 
   /** Derives a Redis Cluster node id (40 hex digits) from a node name. */
   idOf(name: string): string {
-    let id = this.#ids.get(name);
-    if (id === undefined) {
-      id = createHash('sha1').update(name).digest('hex');
-      this.#ids.set(name, id);
-    }
-    return id;
+    return this.#ids.getOrInsertComputed(name, () => createHash('sha1').update(name).digest('hex'));
   }
 
   /** The id of this node. */

@@ -47,7 +47,7 @@ export interface ClusterDocument {
   readonly isTooSmall: boolean;
   readonly featureLevel: number;
   readonly quorum: QuorumStatus;
-  /** How many further nodes may fail. Earlier releases leave this out. */
+  /** How many further nodes may fail. */
   readonly toleratedFailures: number;
   readonly commit: number;
   readonly applied: number;

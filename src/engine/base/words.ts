@@ -73,8 +73,10 @@ export const STALE_WORD: u64 = 0x656c617473;
 export const STRICT: u64 = 0x746369727473;
 export const SYNC: u64 = 0x636e7973;
 export const TAGS: u64 = 0x73676174;
+export const TURN: u64 = 0x6e727574;
 export const TYPE: u64 = 0x65707974;
 export const WRAP: u64 = 0x70617277;
+export const WRITE: u64 = 0x6574697277;
 export const XOR: u64 = 0x726f78;
 export const XX: u64 = 0x7878;
 

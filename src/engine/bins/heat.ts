@@ -1,20 +1,19 @@
 /** How much a key has been in use: which keys move first, and what eviction knows of them after a move or a load. */
 import { isCold } from "../disk/stub";
-import { accessClock, clockDistance, COUNT_MASK, COUNT_ONE, flagsOf, MAIN } from "../keyspace/item";
+import { COUNT_MASK, COUNT_ONE, flagsOf, MAIN } from "../keyspace/item";
+import { lastUseOf } from "../keyspace/last-use";
 import { SNAPSHOT_HEAT } from "../layout/snapshot";
 
 /** The ranks of keys in memory. Cold keys have a further one. */
 export const RANKS: u8 = 3;
 /** A key that was written this shortly before an export may be a session that is yet to be read. */
 const RECENT_SECONDS: u32 = 60;
-/** Longer than an export lasts, and far shorter than the access clock's period. */
-const EXPORT_SECONDS: u32 = 4096;
 
 function isUsedSince(item: usize, clock: u32): bool {
-  return clockDistance(clock, accessClock(item)) < EXPORT_SECONDS;
+  return lastUseOf(item) >= clock;
 }
 
-/** Whether this pass of an export that began at the access clock `since` returns the item. Some pass does. */
+/** Whether this pass of an export that began in the second `since` returns the item. Some pass does. */
 export function isDueInPass(item: usize, pass: u8, passes: u8, since: u32): bool {
   if (isCold(item)) return pass == passes - 1;
   const uses = (flagsOf(item) & COUNT_MASK) / COUNT_ONE;

@@ -4,11 +4,13 @@
  */
 import { blobSpan, Span, span } from "../base/span";
 import { Root } from "../index/table";
+import { stampForUse } from "../keyspace/aging";
 import { blobData } from "../keyspace/blob";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import {
   ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_INDEX,
 } from "../layout/batch";
+import { state } from "../state";
 
 /** The frame being executed. */
 export let frame: usize = 0;
@@ -28,6 +30,8 @@ export let root: Root = changetype<Root>(0);
 /** The batch's time: Unix milliseconds, and seconds for access times. */
 export let now: i64 = 0;
 export let clock: u32 = 0;
+/** The use stamp (keyspace/last-use.ts) of `clock`. */
+export let stamp: u32 = 0;
 /**
  * Milliseconds by which `now`, which never goes back, is ahead of the wall clock. Clients give absolute times by the
  * wall clock; stored times are relative to `now`'s clock.
@@ -60,7 +64,9 @@ export function enterBatch(batchDatabase: u32, batchProtocol: u32, batchNoTouch:
   noTouch = batchNoTouch;
   now = nowMs;
   clock = <u32>(nowMs / 1000);
+  stamp = stampForUse(clock);
   ahead = aheadMs;
+  state().usesLongArea = false;
 }
 
 export function setNow(time: i64): void {

@@ -10,10 +10,12 @@ import { tryAtOnce } from "../job/at-once";
 import { cancelStartedJob, startSteps } from "../job/job";
 import { blobLength, dropBlob } from "../keyspace/blob";
 import { rootOf } from "../keyspace/databases";
+import { newCas, setExtension } from "../keyspace/extension";
 import { blobOfItem, flagsOf, overhead, SEPARATE, typeOf } from "../keyspace/item";
 import { countChange, find, lastSlot, noteChange, removeItem } from "../keyspace/keys";
 import { copyItem, expiryOrNone, linkItem } from "../keyspace/link";
 import { NOTE_COPY_TO, NOTE_MISS, NOTE_NEW, NOTE_RENAME_FROM, NOTE_RENAME_TO } from "../layout/note";
+import { hasLevel, LEVEL_11 } from "../level";
 import { onShardOf, thisShard } from "../cross-shard/remote";
 import { noteSharedSize } from "../memory/largest";
 import { noteBytes, noteKey, noteOverwrite, replacedType } from "../notify";
@@ -23,12 +25,14 @@ import { locate, Located } from "../value/located";
 import { beginTransfer, itemHere, needsTransfer, releaseTransfer, stepTransfer, TransferJob } from "../value/transfer";
 import { failed } from "../wire/reply";
 import { boolean, ok } from "../wire/resp";
-import { argData, argLength, command, firstArg, hash, nextArg, root } from "./context";
+import { argData, argLength, command, firstArg, frameVersion, hash, nextArg, root } from "./context";
 import { error, outOfMemory } from "./errors";
 import { findKey } from "./key";
 
 @unmanaged
 class CopyJob extends TransferJob {
+  cas: u64;
+  clientFlags: u32;
   /** Physical. */
   targetDatabase: u32;
   hasTagSet: bool;
@@ -57,7 +61,7 @@ export function copyKey(targetDatabase: u32, replace: bool): void {
   } else if (needsTransfer(source)) {
     startCopy(source, targetDatabase);
   } else {
-    storeCopy(itemHere(source), targetDatabase, source.hasTagSet ? source : null);
+    storeCopy(itemHere(source), targetDatabase, source.hasTagSet ? source : null, source.clientFlags, source.cas);
   }
 }
 
@@ -87,6 +91,8 @@ function startCopy(source: Located, targetDatabase: u32): void {
   }
   job.targetDatabase = targetDatabase;
   job.hasTagSet = source.hasTagSet;
+  job.clientFlags = source.clientFlags;
+  job.cas = source.cas;
   // The tags are copied in the last step, so the source stays held.
   if (job.hasTagSet) job.pinsReads = false;
   tryAtOnce(job);
@@ -98,17 +104,21 @@ function stepCopy(job: CopyJob): bool {
   const tagged: Located | null = job.hasTagSet ? locate(firstArg, false) : null;
   // A tag may have been invalidated meanwhile.
   if (tagged != null && !tagged.hasTagSet) replyMissing();
-  else storeCopy(item, job.targetDatabase, tagged);
+  else storeCopy(item, job.targetDatabase, tagged, job.clientFlags, job.cas);
   return true;
 }
 
-/** `tagged` is the source, if that has a tag set. */
-function storeCopy(item: usize, targetDatabase: u32, tagged: Located | null): void {
+/** `tagged` is the source, if that has a tag set. `clientFlags` and `cas` are the source's. */
+function storeCopy(item: usize, targetDatabase: u32, tagged: Located | null, clientFlags: u32, cas: u64): void {
+  const keepsFlags = clientFlags != 0 && hasLevel(LEVEL_11);
   const target = nextArg(firstArg);
   const nameHash = targetHash();
   const tags: TagSet | null = tagged == null ? null : copyTagSet(tagged.shard, tagged.item, targetDatabase);
   const hasFailed = tagged != null && tags == null;
-  const fresh = hasFailed ? 0 : copyItem(item, targetDatabase, argData(target), argLength(target), tags != null);
+  const isExtended = tags != null || keepsFlags;
+  const fresh = hasFailed ? 0 : copyItem(item, targetDatabase, argData(target), argLength(target), isExtended);
+  // Without a log each shard counts by itself, so the target key may have had the source's id.
+  if (fresh != 0 && keepsFlags) setExtension(fresh, frameVersion() == 0 ? newCas() : cas, clientFlags, 0);
   const old = findTarget(targetDatabase, nameHash);
   const oldType = replacedType(old);
   const type = typeOf(item);

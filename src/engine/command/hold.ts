@@ -17,7 +17,7 @@ import { NOTE_EXPIRE, NOTE_SET } from "../layout/note";
 import { moduleFormat } from "../module/value";
 import { noteKey } from "../notify";
 import { state } from "../state";
-import { makeSpaceForValue, putJoined } from "../type/memcached/value";
+import { makeSpaceToPut, putJoined } from "../type/memcached/value";
 import { replyRange } from "../type/string/get";
 import { putArgument } from "../type/string/put";
 import { makeSpaceForArgument } from "../type/string/space";
@@ -108,7 +108,7 @@ export function putCommand(): void {
   const value = nextArg(expiryArg);
   const amends = argc == 4;
   const hasSpace = amends
-    ? makeSpaceForValue(argLength(value), expiry != 0)
+    ? makeSpaceToPut(value, expiry != 0)
     : makeSpaceForArgument(argLength(firstArg), value, expiry != 0);
   if (!hasSpace) {
     outOfMemory();

@@ -3,7 +3,8 @@ import { SAMPLES, wordOf } from "../base/words";
 import { expandedBytes } from "../dict/header";
 import { poolOf } from "../eviction/pools";
 import { LFU_NOT_SELECTED, LFU_SELECTED } from "../generated/texts";
-import { accessClock, clockDistance, COUNT_MASK, COUNT_ONE, flagsOf } from "../keyspace/item";
+import { COUNT_MASK, COUNT_ONE, flagsOf } from "../keyspace/item";
+import { idleSecondsAt, lastUseOf } from "../keyspace/last-use";
 import { stringLength } from "../keyspace/string-bytes";
 import { POLICY_BY_FREQUENCY } from "../layout/policy";
 import { encodingOf } from "../value/encoding";
@@ -16,6 +17,8 @@ import { findKey, inspectKey } from "./key";
 
 /** Average index bytes per item: a 64-byte bucket holds about 8 items. */
 const INDEX_SHARE: u32 = 8;
+/** Redis shows its clock of 24 bits. */
+const REDIS_CLOCK_MASK: u32 = 0xffffff;
 
 export function objectEncoding(): void {
   const item = inspectKey();
@@ -36,7 +39,7 @@ export function objectIdletime(): void {
   const item = inspectKey();
   if (item == 0) nil();
   else if (isLfuSelected(item)) error(LFU_SELECTED);
-  else integer(clockDistance(accessClock(item), clock));
+  else integer(idleSecondsAt(item, clock));
 }
 
 export function objectFreq(): void {
@@ -88,7 +91,7 @@ export function debugObject(): void {
   integer(<u32>item);
   text(encodingOf(item));
   integer(isDict(item) ? <i64>expandedBytes(dictOf(item)) : hasTrees(item) ? outsideBytes(item) : stringLength(item));
-  integer(accessClock(item));
-  integer(clockDistance(accessClock(item), clock));
+  integer(lastUseOf(item) & REDIS_CLOCK_MASK);
+  integer(idleSecondsAt(item, clock));
   integer(expandedWeight(item) + INDEX_SHARE);
 }

@@ -12,16 +12,15 @@ import { Fifo, push } from "../eviction/fifo";
 import { kindOf, Pool, poolAt, poolOf, SHARED_POOL } from "../eviction/pools";
 import { databaseRoot, USE_LIVE } from "../keyspace/databases";
 import { COMPRESSED, flagsOf, RAW, storedData, storedLength, TYPE_MASK, TYPE_STRING } from "../keyspace/item";
-import { COMPRESS_MAX, COMPRESS_MIN, COMPRESS_SHORT_MAX, PLAIN_HASHES, PLAIN_LONG } from "../layout/compression";
+import { COMPRESS_MAX, COMPRESS_MIN, COMPRESS_SHORT_MAX } from "../layout/compression";
 import { HLL_MAGIC } from "../layout/hyperloglog";
 import { HEAP, PAGE } from "../layout/memory";
 import { POLICY_COMPRESSES, POLICY_COMPRESSES_ALL, POLICY_NONE } from "../layout/policy";
 import { sharePages } from "../memory/grant";
-import { longAreaPage } from "../memory/pages";
+import { lastPossiblePage, LONG_AREA_PAGES, longAreaPage } from "../memory/commit";
 import { CANDIDATES, CANDIDATES_SIZE, DATABASE_COUNT, state } from "../state";
 import { dictOf, isHashTrie } from "../value/value";
 import { hasUntriedValues } from "./fields";
-import { isCompressed, isLong } from "./value";
 
 /** With POLICY_COMPRESSES_ALL: the codec's shortest input. */
 const SHORTEST: u32 = 4;
@@ -51,32 +50,16 @@ export function isWorthTrying(length: u32): bool {
   if (length <= COMPRESS_SHORT_MAX) return length >= (compressesAll() ? SHORTEST : COMPRESS_MIN);
   if (length > COMPRESS_MAX || state().topPage > longAreaPage()) return false;
   // A read fails if a full shard has no addresses for the plain copy.
-  return compressesAll() || sharePages() + (HEAP + 2 * length) / PAGE <= longAreaPage();
+  return compressesAll() || sharePages() + (HEAP + 2 * length) / PAGE <= lastPossiblePage() - LONG_AREA_PAGES;
 }
 
 export function isCandidate(item: usize): bool {
-  if (!(isHashTrie(item) ? isUntriedHash(item) : isLongString(item))) return false;
+  if (!(isHashTrie(item) ? hasUntriedValues(asTrie(dictOf(item))) : isLongString(item))) return false;
   return databaseRoot(item).use == USE_LIVE && allowsCompression(poolOf(item));
-}
-
-@inline
-export function keepsPlain(kind: u32): bool {
-  return (state().keepsPlain & kind) != 0;
-}
-
-/** Whether a leader counts the item at its plain size. It does not look for the long values of a hash. */
-export function countsInPlainForm(item: usize): bool {
-  if (!isHashTrie(item)) return keepsPlain(PLAIN_LONG) && isCompressed(item) && isLong(storedData(item));
-  return keepsPlain(PLAIN_HASHES) || (keepsPlain(PLAIN_LONG) && state().savedInLongFields != 0);
-}
-
-function isUntriedHash(item: usize): bool {
-  return !keepsPlain(PLAIN_HASHES) && hasUntriedValues(asTrie(dictOf(item)));
 }
 
 function isLongString(item: usize): bool {
   if ((flagsOf(item) & (TYPE_MASK | COMPRESSED)) != TYPE_STRING || !isWorthTrying(storedLength(item))) return false;
-  if (storedLength(item) > COMPRESS_SHORT_MAX && keepsPlain(PLAIN_LONG)) return false;
   // PFADD replaces a string that it cannot edit in place, so a HyperLogLog would be compressed after every call.
   return load<u32>(storedData(item)) != HLL_MAGIC || compressesAll();
 }

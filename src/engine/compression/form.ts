@@ -15,7 +15,7 @@ import {
 import { replaceItem } from "../keyspace/move";
 import { COMPRESS_MIN } from "../layout/compression";
 import { STAT_COMPRESSIONS } from "../layout/stats";
-import { allocateItemWithReserve, allocateRun, free } from "../memory/heap";
+import { allocateItem, allocateRun, free } from "../memory/heap";
 import { FOR_WORK } from "../memory/margin";
 import { count } from "../stats";
 import { dropValue, weightOfItem } from "../value/value";
@@ -57,7 +57,7 @@ export function newForm(item: usize, bytes: u32): usize {
   const head = <u32>(valueField(item) - item);
   const isInline = head + bytes <= INLINE_ITEM_MAX;
   const blob: usize = isInline ? 0 : allocateRun(BLOB_HEADER + bytes, FOR_WORK);
-  const fresh: usize = isInline || blob != 0 ? allocateItemWithReserve(head + (isInline ? bytes : 4)) : 0;
+  const fresh: usize = isInline || blob != 0 ? allocateItem(head + (isInline ? bytes : 4)) : 0;
   if (fresh == 0) {
     if (blob != 0) free(blob);
     return 0;

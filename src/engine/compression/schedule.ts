@@ -6,7 +6,7 @@
 import { Trie } from "../dict/header";
 import { spillTouchedKeys } from "../disk/spill-all";
 import { bytesIn, ownPool, poolAt } from "../eviction/pools";
-import { COMPRESS_MAX, COMPRESS_SHORT_MAX, PLAIN_HASHES } from "../layout/compression";
+import { COMPRESS_MAX, COMPRESS_SHORT_MAX } from "../layout/compression";
 import { KIB, MIB, PAGE } from "../layout/memory";
 import { compactOne, hasGaps } from "../memory/compact";
 import { sharePages } from "../memory/grant";
@@ -15,7 +15,7 @@ import { pagesBeyondLimits } from "../memory/pages";
 import { SLAB_PAGES, SLAB_SIZE } from "../memory/slab";
 import { raiseLimits } from "../snapshot/allowance";
 import { POOL_COUNT, state } from "../state";
-import { allowsCompression, beginSweep, compressesAll, hasTask, hasWork, keepsPlain } from "./candidates";
+import { allowsCompression, beginSweep, compressesAll, hasTask, hasWork } from "./candidates";
 import { dropIdleOutsize } from "./copies";
 import { findUntried, hasUntriedValues, isValueShared, workOfSearch } from "./fields";
 import { catchUp } from "./serving";
@@ -58,7 +58,6 @@ function isNearLimit(): bool {
 
 export function startCompression(): void {
   const s = state();
-  followPlainRule();
   if (s.isCompressing || !s.mayCompress) return;
   s.isCompressing = true;
   s.plainBytesAtStart = plainBytes();
@@ -107,24 +106,11 @@ function noteDone(): void {
   if (s.backlogPages != 0) repayBacklog();
 }
 
-/** For a leader with a member of an earlier release: PLAIN_... bits. It may be called without the shard's lock. */
-export function keepPlain(kinds: u32): void {
-  state().wantsPlain = <u8>kinds;
-}
-
-function followPlainRule(): void {
-  const s = state();
-  const wanted = s.wantsPlain;
-  if ((s.keepsPlain & ~wanted) != 0) beginSweep();
-  s.keepsPlain = wanted;
-}
-
 /** Starts or stops compression. Returns whether it may run now. */
 function isDue(): bool {
   const s = state();
   // A unit may be rolled back, and its journal refers to blobs.
   if (!s.mayCompress || s.unitPages != 0 || s.journaling != 0) return false;
-  followPlainRule();
   // Each start costs a sweep, so it stops only when much has gone.
   if (s.isCompressing && plainBytes() < s.plainBytesAtStart / 2) stop();
   if (!s.isCompressing && isNearLimit()) startCompression();
@@ -183,7 +169,7 @@ export function takeIdleStep(): void {
 
 /** Call before `added` bytes are put into a hash that is being loaded. In plain form, it may exceed the whole limit. */
 export function compressDraft(draft: Trie, added: u32): void {
-  if (draft.untried / PAGE <= sharePages() / BACKLOG_SHARE || !isDue() || keepsPlain(PLAIN_HASHES)) return;
+  if (draft.untried / PAGE <= sharePages() / BACKLOG_SHARE || !isDue()) return;
   for (let left = <i64>max<u64>(min(<u64>added * HEADROOM_SHARE, BACKLOG_WORK), added); left > 0 && hasUntriedValues(draft); ) {
     const entry = findUntried(draft);
     left -= entry == 0 || isValueShared(draft, entry) ? workOfSearch(draft) : compressAtOnce(draft, entry);

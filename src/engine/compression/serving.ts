@@ -5,7 +5,8 @@
  * Both cost keys, so they are for the node that evicts. A follower must fit whatever its leader keeps.
  */
 import { hasQueues, poolOf } from "../eviction/pools";
-import { accessClock, clockDistance, flagsOf, QUEUED } from "../keyspace/item";
+import { flagsOf, QUEUED } from "../keyspace/item";
+import { idleSecondsAt } from "../keyspace/last-use";
 import { stringLength } from "../keyspace/string-bytes";
 import { PAGE } from "../layout/memory";
 import { sharePages } from "../memory/grant";
@@ -52,7 +53,7 @@ export function catchUp(): void {
 export function claimPlainForm(item: usize): bool {
   const s = state();
   // The clock of a command may be ahead of the last housekeeping's.
-  const idle = clockDistance(accessClock(item), <u32>(max(s.tickMs, s.nowMs) / 1000));
+  const idle = idleSecondsAt(item, <u32>(max(s.tickMs, s.nowMs) / 1000));
   const ownLimit = poolOf(item).limit / s.shards;
   const limit = min(<f64>sharePages() * PAGE, ownLimit != 0 ? ownLimit : Infinity);
   const most = limit / (s.isBehind ? HOT_SHARE_BEHIND : HOT_SHARE);

@@ -5,12 +5,12 @@
 import { COMPRESSED, flagsOf, storedData } from "../keyspace/item";
 import {
   COMPRESS_SHORT_MAX, COMPRESSED_BLOCK, COMPRESSED_BYTES, COMPRESSED_HEADER, COMPRESSED_ID, COMPRESSED_LENGTH,
-  COMPRESSED_SLOT_BITS, PLAIN_HASHES, PLAIN_LONG,
+  COMPRESSED_SLOT_BITS,
 } from "../layout/compression";
 import { EXPANDED, PAGE } from "../layout/memory";
 import { STAT_EXPANSIONS } from "../layout/stats";
 import { noteRunSize } from "../memory/largest";
-import { longAreaPage } from "../memory/pages";
+import { longAreaPage } from "../memory/commit";
 import { mixBytes } from "../snapshot/rdb/digest";
 import { decompress } from "../snapshot/rdb/lzf";
 import { state } from "../state";
@@ -97,41 +97,43 @@ export function mixExpanded(hash: u64, value: usize, area: usize): u64 {
 
 /** Expands a value outside the heap. Returns the address. */
 export function expandInArea(value: usize): usize {
-  // Only a value from another shard can find the area taken, by a heap that had used up its addresses before.
-  if (isLong(value) && state().topPage > longAreaPage()) unreachable();
-  const area: usize = isLong(value) ? longAreaPage() * PAGE : EXPANDED;
+  const area: usize = isLong(value) ? takeLongArea() : EXPANDED;
   expand(value, area);
   return area;
+}
+
+/** The area stays in place until the next batch. */
+function takeLongArea(): usize {
+  const s = state();
+  // Only a value from another shard can find the area taken, by a heap that had used up its addresses before.
+  if (s.topPage > longAreaPage()) unreachable();
+  s.usesLongArea = true;
+  return longAreaPage() * PAGE;
 }
 
 export function bytesSavedBy(value: usize): i32 {
   return plainLength(value) - COMPRESSED_HEADER - load<u32>(value, COMPRESSED_BYTES) - blockTableBytes(plainLength(value));
 }
 
-function countValue(value: usize, sign: i32, isField: bool): void {
+function countValue(value: usize, sign: i32): void {
   const s = state();
-  const saved = sign * bytesSavedBy(value);
   s.compressedValues += sign;
-  s.savedBytes += saved;
-  if (isField) s.savedHashBytes += saved;
-  if (!isLong(value)) return;
-  s.longValues += sign;
-  if (isField) s.savedInLongFields += saved;
-  else s.savedInLongStrings += saved;
+  s.savedBytes += sign * bytesSavedBy(value);
+  if (isLong(value)) s.longValues += sign;
 }
 
 /** Call when an item with COMPRESSED enters the index. */
 export function countCompressed(item: usize): void {
-  countValue(storedData(item), 1, false);
+  countValue(storedData(item), 1);
 }
 
 export function uncountCompressed(item: usize): void {
-  countValue(storedData(item), -1, false);
+  countValue(storedData(item), -1);
 }
 
 /** Call with `sign` 1 for a new text with a compressed value, and with -1 before it is freed. */
 export function countCompressedField(value: usize, sign: i32): void {
-  countValue(value, sign, true);
+  countValue(value, sign);
   state().compressedFields += sign;
   noteRunSize(plainLength(value));
 }
@@ -145,13 +147,3 @@ export function savedBytes(): f64 {
   return <f64>max<i64>(0, state().savedBytes);
 }
 
-/**
- * The part of `savedBytes` that a member of an earlier release cannot save. Hashes do not count during a snapshot: it keeps
- * the values of evicted keys, so no eviction would lower the number.
- */
-export function savedOnlyHere(): f64 {
-  const s = state();
-  if (s.wantsPlain == 0) return 0;
-  const inHashes = s.snapshotNumber != 0 ? 0 : (s.wantsPlain & PLAIN_HASHES) != 0 ? s.savedHashBytes : s.savedInLongFields;
-  return <f64>max<i64>(0, inHashes + ((s.wantsPlain & PLAIN_LONG) != 0 ? s.savedInLongStrings : 0));
-}

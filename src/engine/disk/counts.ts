@@ -10,6 +10,7 @@ export function diskCount(index: u32): f64 {
 }
 
 export function addDiskCount(index: u32, amount: f64 = 1): void {
+  assert(index < DISK_COUNTS && diskCount(index) + amount >= 0);
   store<f64>(DISK_COUNTERS + (index << 3), diskCount(index) + amount);
 }
 

@@ -54,6 +54,7 @@ export function readHashRecord(trie: Trie, record: usize, bytes: u32): bool {
   trie.bytes = blockSize(trie.root);
   let at = record + HEADER;
   while (at != 0 && at < record + bytes) at = readEntry(trie, at);
+  assert(at == 0 || (at == record + bytes && trie.count == changetype<Dict>(record).count));
   if (at == 0) releaseTrie(trie);
   return at != 0;
 }

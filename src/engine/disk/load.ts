@@ -10,7 +10,7 @@ import { findByHash } from "../index/table";
 import { rootOf, USE_LIVE } from "../keyspace/databases";
 import { databaseOf, INLINE_ITEM_MAX, valueField } from "../keyspace/item";
 import { dropCold } from "../keyspace/keys";
-import { DISK_BUSY, DISK_OVERWRITTEN, DROPS_OVERWRITTEN, DROPS_UNREAD, READ_SLOTS } from "../layout/disk";
+import { DISK_BUSY, DISK_OVERWRITTEN, DROPS_OVERWRITTEN, DROPS_UNREAD, READ_SLOTS, SYNC_SLOT } from "../layout/disk";
 import { SLAB_SIZE } from "../memory/slab";
 import { DISK_READS, DISK_READS_SIZE, state } from "../state";
 import { diskFinished, diskIsBehind, diskStartRead, diskTake } from "./host";
@@ -29,6 +29,7 @@ class Read {
 @inline
 function readIn(slot: u32): Read {
   if (READ_SLOTS * <u32>offsetof<Read>() > DISK_READS_SIZE) ERROR("The reads exceed DISK_READS_SIZE.");
+  assert(slot < READ_SLOTS);
   return changetype<Read>(DISK_READS + slot * offsetof<Read>());
 }
 
@@ -39,6 +40,7 @@ export const DROPPED: u32 = 2;
 
 /** Has the record of a cold key read, unless that is under way. `waitedMs` is how long its request has waited. */
 export function startRead(item: usize, keyHash: u64, waitedMs: u32): u32 {
+  assert(isCold(item));
   const stub = stubOf(item);
   if (readIn(stub.slot).isUnderWay && readIn(stub.slot).position == stub.position) return READING;
   const slot = diskStartRead(stub.position, stub.bytes, waitedMs);
@@ -48,6 +50,8 @@ export function startRead(item: usize, keyHash: u64, waitedMs: u32): u32 {
     return DROPPED;
   }
   const read = readIn(slot);
+  // The port gives a slot out again only after `collect` has taken its result.
+  assert(<u32>slot != SYNC_SLOT && !read.isUnderWay);
   read.position = stub.position;
   read.keyHash = keyHash;
   read.database = databaseOf(item);
@@ -70,6 +74,7 @@ export function collectReads(nowMs: f64): void {
 }
 
 function collect(slot: u32): void {
+  assert(slot != SYNC_SLOT);
   const read = readIn(slot);
   const before = stubOfRead(read);
   if (before != 0) makeSpace(spaceFor(before));

@@ -16,7 +16,7 @@ import {
   DISK_LOADS, DISK_OVERWRITTEN, DISK_SYNC_LOADS, DROPS_DAMAGED, DROPS_NO_MEMORY, DROPS_OVERWRITTEN, DROPS_UNREAD,
 } from "../layout/disk";
 import { pagesInExcess } from "../memory/grant";
-import { allocateItemWithReserve, free } from "../memory/heap";
+import { allocateItem, free } from "../memory/heap";
 import { beginOverdraft } from "../memory/lent";
 import { pagesBeyondLimits } from "../memory/pages";
 import { noteForIndexes } from "../search/follow";
@@ -26,7 +26,9 @@ import { dictChanged, dictOf, dropValue, outsideBytes } from "../value/value";
 import { addDiskCount } from "./counts";
 import { readHashRecord } from "./hash-record";
 import { diskHorizon, diskKeepPlace, diskReadNow, diskTake } from "./host";
-import { checksumOf, EXCESS_PAGES_MAX, fingerprintOf, FORM_COMPRESSED, FORM_PACKED, FORM_TRIE, stubOf } from "./stub";
+import {
+  checksumOf, EXCESS_PAGES_MAX, fingerprintOf, FORM_COMPRESSED, FORM_PACKED, FORM_TRIE, isCold, stubOf, typeOfValue,
+} from "./stub";
 
 /** Why the last value could not be had: a DROPS_... of layout/disk.ts. */
 export let failure: u32 = 0;
@@ -47,6 +49,7 @@ export function restoreNow(item: usize): usize {
 
 /** Replaces a stub by the value that the slot has read, and frees the slot. Returns the new item, or 0. */
 export function restore(item: usize, slot: u32): usize {
+  assert(isCold(item) && stubOf(item).form <= FORM_TRIE);
   // One command may need more values than the memory holds, and cannot evict while it runs.
   const stub = stubOf(item);
   const bytes = stub.form == FORM_TRIE ? 2 * stub.length : stub.bytes;
@@ -60,6 +63,7 @@ export function restore(item: usize, slot: u32): usize {
 }
 
 function replaceStub(item: usize, fresh: usize): void {
+  assert(!isCold(fresh) && typeOf(fresh) == typeOfValue(item));
   const keyHash = hashOf(keyOf(item), keyLength(item));
   noteLeaving(item);
   putInPlace(item, slotOf(databaseRoot(item), item, keyHash), fresh);
@@ -118,7 +122,7 @@ function takeRecord(item: usize, slot: u32, to: usize): bool {
 /** An item like the stub up to its value, which is a hash of `bytes` that the caller writes; or 0. */
 function newHash(item: usize, bytes: u32): usize {
   const head = <u32>(valueField(item) - item);
-  const fresh = allocateItemWithReserve(head + bytes);
+  const fresh = allocateItem(head + bytes);
   if (fresh == 0) return 0;
   moveBytes(fresh, item, head);
   setFlags(fresh, (flagsOf(item) & ~(TYPE_MASK | COMPRESSED)) | TYPE_HASH);

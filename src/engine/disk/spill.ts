@@ -19,7 +19,7 @@ import {
 } from "../keyspace/item";
 import { replaceItem } from "../keyspace/move";
 import { DISK_SPILLS, RECORD_MAX } from "../layout/disk";
-import { allocateItemWithReserve, free } from "../memory/heap";
+import { allocateItem, free } from "../memory/heap";
 import { beginOverdraft, lendRun } from "../memory/lent";
 import { isIndexed } from "../search/follow";
 import { countUnowned, raiseLimits } from "../snapshot/allowance";
@@ -30,7 +30,7 @@ import { writeHashRecord } from "./hash-record";
 import { diskAppend, diskIsBehind, diskPlaceOf } from "./host";
 import {
   checksumOf, EXCESS_PAGES_MAX, fingerprintOf, FORM_COMPRESSED, FORM_PACKED, FORM_PLAIN, FORM_TRIE, isCold,
-  isTooSmallForFile, Stub, stubOf, stubSizeFor,
+  isTooSmallForFile, Stub, stubOf, stubSizeFor, typeOfValue,
 } from "./stub";
 
 /** A hash is taken apart and built again in one step, of under a millisecond. */
@@ -47,7 +47,7 @@ export function spill(item: usize): bool {
   if ((s.currentBatch != 0 && keyHash == hash) || (s.hasValueJobs && isKeyHeld(keyHash))) return false;
   // A shard evicts most when it is beyond its limit.
   const overdraft = beginOverdraft(0);
-  const fresh = allocateItemWithReserve(stubSizeFor(item));
+  const fresh = allocateItem(stubSizeFor(item));
   raiseLimits(-overdraft);
   if (fresh == 0) return false;
   moveBytes(fresh, item, <u32>(valueField(item) - item));
@@ -57,6 +57,7 @@ export function spill(item: usize): bool {
     free(fresh);
     return false;
   }
+  assert(isCold(fresh) && typeOfValue(fresh) == typeOf(item));
   noteEviction(item, keyHash);
   noteLeaving(item);
   if (typeOf(item) != TYPE_STRING) countUnowned(outsideBytes(item));
@@ -103,7 +104,8 @@ function writeTrie(item: usize, stub: Stub): bool {
   if (blob == 0) return false;
   stub.form = FORM_TRIE;
   stub.length = expandedWeight(item);
-  writeHashRecord(asTrie(dictOf(item)), blobData(blob));
+  const written = writeHashRecord(asTrie(dictOf(item)), blobData(blob));
+  assert(written == bytes);
   const isWritten = append(item, stub, blobData(blob), <u32>bytes);
   dropBlob(blob);
   return isWritten;
@@ -111,6 +113,8 @@ function writeTrie(item: usize, stub: Stub): bool {
 
 /** A value that has come back, and has not changed since, may still have its record. */
 function append(item: usize, stub: Stub, record: usize, bytes: u32): bool {
+  // An empty record would share its position with the next.
+  assert(bytes != 0 && bytes <= RECORD_MAX);
   const checksum = checksumOf(record, bytes);
   const fingerprint = fingerprintOf(item, checksum);
   stub.position = diskPlaceOf(<u32>fingerprint, <u32>(fingerprint >> 32));

@@ -92,6 +92,7 @@ export function stubBytesIn(physical: u32): u32 {
 /** Call with `sign` 1 when a stub enters the index, and with -1 before it leaves. */
 export function countStub(item: usize, sign: i32): void {
   const bytes = sign * <i32>(sizeOf(item) + INDEX_BYTES);
+  assert(isCold(item) && <i64>stubBytesIn(databaseOf(item)) + bytes >= 0);
   store<u32>(DISK_STUB_BYTES + (databaseOf(item) << 2), stubBytesIn(databaseOf(item)) + bytes);
   addDiskCount(STUB_BYTES, bytes);
   addDiskCount(COLD_KEYS, sign);

@@ -115,6 +115,7 @@ function readFrom(entry: Suspended, key: KeyCursor): void {
   const home = rootOfBatch(entry);
   let frame: usize = entry.frame;
   let frames = entry.frames;
+  assert(frames != 0);
   isBusy = false;
   for (let keys: u32 = 0, reads: u32 = 0; keys < KEYS_AHEAD && reads < READS_AHEAD && !isBusy; keys++) {
     if (key != 0) {

@@ -36,6 +36,9 @@ import { hasQueues, kindOf, Pool, poolAt, poolOf } from "./pools";
 /** The table of ghosts is reviewed whenever the number of queued items is a multiple of this. */
 const GHOSTS_EVERY: u32 = 64;
 const STALE_MIN: u32 = 1024;
+/** Housekeeping shrinks the queues once they have less than 1/SHRUNK_SHARE of the most items that they had. */
+const SHRUNK_SHARE: u32 = 16;
+const TRIMS_PER_STEP: u32 = 512;
 /** With a disk cache, unused keys that are too small for it stay while their band has less than 1/SPARED_PART of the pool. */
 const SPARED_PART: u64 = 8;
 
@@ -170,7 +173,9 @@ function enqueue(item: usize, queueBit: u32, accesses: u32, weight: u32, isAged:
   setFlags(item, (flagsOf(item) & ~QUEUE_BITS) | QUEUED | s.era | queueBit | accesses | (tag << TAG_SHIFT));
   queue.live++;
   queue.bytes += weight;
-  if (++s.queuedItems % GHOSTS_EVERY == 0 && !isClock) resizeGhosts(s.queuedItems);
+  if (++s.queuedItems % GHOSTS_EVERY != 0) return;
+  s.mostQueued = max(s.mostQueued, s.queuedItems);
+  if (!isClock) resizeGhosts(s.queuedItems);
 }
 
 /**
@@ -254,9 +259,32 @@ export function restoreHeat(item: usize, heat: u32): void {
   enqueue(item, MAIN, heat & COUNT_MASK, weight);
 }
 
+@inline
+function isBloated(queue: Fifo): bool {
+  return queue.length >= 2 * queue.live + STALE_MIN;
+}
+
+/**
+ * One step of housekeeping after most keys have gone. Only a push shrinks the queues and the table of ghosts otherwise,
+ * and their size would keep the shard from giving its memory back. Returns false if there is nothing to do.
+ */
+export function shrinkQueues(): bool {
+  const s = state();
+  if (s.queuedItems >= s.mostQueued / SHRUNK_SHARE) return false;
+  for (let i: u32 = 0; i < POOL_COUNT * BANDS * 2; i++) {
+    const queue = queueIn(poolAt(i / (BANDS * 2)), (i & 1) != 0, (i >> 1) % BANDS);
+    if (!isBloated(queue)) continue;
+    for (let step: u32 = 0; step < TRIMS_PER_STEP; step++) trim(queue);
+    return true;
+  }
+  s.mostQueued = s.queuedItems;
+  if (s.ghostTable != 0) resizeGhosts(s.queuedItems);
+  return true;
+}
+
 /** Bounds stale entries: when there are too many, each push first checks the two oldest entries. */
 function trim(queue: Fifo): void {
-  if (queue.length < 2 * queue.live + STALE_MIN) return;
+  if (!isBloated(queue)) return;
   for (let i = 0; i < 2; i++) {
     const entry = pop(queue);
     if (entry == 0) return;

@@ -1,5 +1,5 @@
 /** A moving average of when this shard's victims were last used, by which shards are ranked (base/eviction-rank.ts). */
-import { accessClock, clockDistance } from "../keyspace/item";
+import { lastUseOf } from "../keyspace/last-use";
 import { nowSeconds } from "../memory/grant";
 import { state } from "../state";
 import { weightOfItem } from "../value/value";
@@ -9,9 +9,7 @@ const AVERAGED_BYTES: f64 = 128 * 1024;
 
 export function noteVictim(item: usize): void {
   const s = state();
-  // A write from the log may be stamped a little ahead of this node's clock.
-  const latest = nowSeconds() + 2;
-  const usedAt = <f64>latest - <f64>clockDistance(accessClock(item), latest);
+  const usedAt = <f64>lastUseOf(item);
   s.victimsUsedAt += (usedAt - s.victimsUsedAt) * min(1, <f64>weightOfItem(item) / AVERAGED_BYTES);
 }
 

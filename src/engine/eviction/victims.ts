@@ -4,7 +4,6 @@
  */
 import { lastInteger, readInteger } from "../command/arguments";
 import { argc, argData, argLength, firstArg, nextArg, root } from "../command/context";
-import { countsInPlainForm } from "../compression/candidates";
 import { compressInstead, startCompression } from "../compression/schedule";
 import { limitStubs } from "../disk/drop";
 import { diskIsBehind } from "../disk/host";
@@ -27,7 +26,7 @@ import { state } from "../state";
 import { count } from "../stats";
 import { weightOfOwnTags } from "../tags/tag-set";
 import { freeNodes } from "../value/nodes";
-import { expandedWeight, weightOfItem } from "../value/value";
+import { weightOfItem } from "../value/value";
 import { array, bulk, integer } from "../wire/resp";
 import { isJournaling } from "../unit/records";
 import { canEvict, pickPool, pickVictimIn } from "./policy";
@@ -113,8 +112,7 @@ function closeGapsOf(victims: u32): void {
 }
 
 function bytesFreedBy(item: usize): u32 {
-  const weight = countsInPlainForm(item) ? expandedWeight(item) : weightOfItem(item);
-  return weight + weightOfOwnTags(item) + weightInIndexes(item);
+  return weightOfItem(item) + weightOfOwnTags(item) + weightInIndexes(item);
 }
 
 @inline

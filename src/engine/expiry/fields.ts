@@ -13,12 +13,11 @@ import { hashOf } from "../index/hash";
 import { slotOf } from "../index/table";
 import { isKeyHeld } from "../job/filter";
 import { databaseRoot } from "../keyspace/databases";
-import { itemBytes, keyLength, keyOf } from "../keyspace/item";
+import { keyLength, keyOf } from "../keyspace/item";
 import { noteExpired, removeByAddress } from "../keyspace/keys";
-import { moveItem } from "../keyspace/move";
+import { shrinkItem } from "../keyspace/move";
 import { NOTE_HEXPIRED } from "../layout/note";
 import { STAT_EXPIRED_FIELDS } from "../layout/stats";
-import { sizeOf } from "../memory/heap";
 import { noteItem } from "../notify";
 import { noteForIndexes } from "../search/follow";
 import { keepOldItem } from "../snapshot/copy-on-write";
@@ -97,7 +96,7 @@ function expireHash(item: usize, time: i64, budget: i32): i32 {
     removeByAddress(item);
   } else {
     budget = purgeItem(item, time, budget);
-    if (itemBytes(item) * 2 < sizeOf(item)) moveItem(item, slotOf(databaseRoot(item), item, keyHash), itemBytes(item));
+    shrinkItem(item, slotOf(databaseRoot(item), item, keyHash));
   }
   return budget;
 }

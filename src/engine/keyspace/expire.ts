@@ -2,7 +2,7 @@
 import { moveBytes } from "../base/bytes";
 import { now, root } from "../command/context";
 import { noteLeaving, noteReplacement } from "../eviction/queues";
-import { allocateItemWithReserve, free } from "../memory/heap";
+import { allocateItem, free } from "../memory/heap";
 import { preserve } from "../snapshot/copy-on-write";
 import { valueMoved } from "../value/value";
 import { EXPIRY_FIELDS, flagsOf, HAS_EXPIRY_FIELDS, HEADER, itemBytes, setFlags } from "./item";
@@ -33,7 +33,7 @@ export function expire(item: usize, slot: usize, hash: u64, at: i64): u32 {
 /** Moves an item to a block with space for the expiry fields. */
 function widen(item: usize, slot: usize): usize {
   const size = itemBytes(item);
-  const fresh = allocateItemWithReserve(size + EXPIRY_FIELDS);
+  const fresh = allocateItem(size + EXPIRY_FIELDS);
   if (fresh == 0) return 0;
   preserve(item);
   noteLeaving(item);

@@ -18,7 +18,7 @@
  *            bits 24-31  physical database
  *   word 1   bits 0-13   length of a value that is not separate
  *            bit  14     mark: whether the current snapshot has saved it (engine/snapshot/copy-on-write.ts)
- *            bits 15-31  time of the last access, seconds modulo 2^17
+ *            bits 15-31  use stamp: the time of the last access (keyspace/last-use.ts)
  *   [ i64 expiry in ms | u32 previous | u32 next in its wheel slot ]       if HAS_EXPIRY_FIELDS
  *     bit 0 of `previous`: ANNOUNCED, its expiry has been reported already (expiry/announce.ts)
  *   [ u64 CAS id | u32 client's flags | u32 marks and tag set ]            if HAS_EXTENSION
@@ -65,9 +65,8 @@ const LONG_KEY: u32 = 127;
 const INLINE_MASK: u32 = 0x3fff;
 /** Its meaning flips at each cut: an item whose bit equals `state().snapshotMark` needs no saving. */
 export const MARK: u32 = 1 << 14;
-const BELOW_CLOCK: u32 = INLINE_MASK | MARK;
-const CLOCK_SHIFT: u32 = 15;
-const CLOCK_MASK: u32 = 0x1ffff;
+const BELOW_STAMP: u32 = INLINE_MASK | MARK;
+const STAMP_SHIFT: u32 = 15;
 
 /**
  * Maximum size of an item with an inline value; the value's length then fits INLINE_MASK. Longer values go into a blob,
@@ -164,10 +163,10 @@ export function overhead(keyBytes: u32, expiry: bool): u32 {
 
 /** Writes the header and key. The caller writes the value and expiry. */
 @inline
-export function formatItem(item: usize, flags: u32, database: u32, key: usize, keyBytes: u32, clock: u32): void {
+export function formatItem(item: usize, flags: u32, database: u32, key: usize, keyBytes: u32, stamp: u32): void {
   const stored = keyBytes >= LONG_KEY ? LONG_KEY : keyBytes;
   store<u32>(item, flags | (stored << 16) | (database << 24));
-  store<u32>(item, ((clock & CLOCK_MASK) << CLOCK_SHIFT) | state().snapshotMark, 4);
+  store<u32>(item, (stamp << STAMP_SHIFT) | state().snapshotMark, 4);
   let at = item + prefixSize(flags);
   if (stored == LONG_KEY) {
     store<u32>(at, keyBytes);
@@ -219,19 +218,19 @@ export function setWheelNext(item: usize, other: u32): void {
 }
 
 @inline
-export function accessClock(item: usize): u32 {
-  return load<u32>(item, 4) >> CLOCK_SHIFT;
+export function useStamp(item: usize): u32 {
+  return load<u32>(item, 4) >> STAMP_SHIFT;
 }
 
 /** For the LRM policies (eviction/queues.ts). */
-export function markModified(item: usize, clock: u32): void {
+export function markModified(item: usize, stamp: u32): void {
   setFlags(item, (flagsOf(item) & ~COUNT_MASK) | COUNT_ONE);
-  setAccessClock(item, clock);
+  setUseStamp(item, stamp);
 }
 
 @inline
-export function setAccessClock(item: usize, clock: u32): void {
-  store<u32>(item, (load<u32>(item, 4) & BELOW_CLOCK) | ((clock & CLOCK_MASK) << CLOCK_SHIFT), 4);
+export function setUseStamp(item: usize, stamp: u32): void {
+  store<u32>(item, (load<u32>(item, 4) & BELOW_STAMP) | (stamp << STAMP_SHIFT), 4);
 }
 
 @inline
@@ -242,10 +241,4 @@ export function markOf(item: usize): u32 {
 @inline
 export function flipMark(item: usize): void {
   store<u32>(item, load<u32>(item, 4) ^ MARK, 4);
-}
-
-/** Seconds between two readings of the 17-bit clock. */
-@inline
-export function clockDistance(from: u32, to: u32): u32 {
-  return (to - from) & CLOCK_MASK;
 }

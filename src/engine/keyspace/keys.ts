@@ -1,5 +1,5 @@
 /** Finding, adding and removing keys: the layer between the commands and index, heap, wheel and eviction queues. */
-import { clock, command, database, frame, isFrozen, noTouch, now } from "../command/context";
+import { command, database, frame, isFrozen, noTouch, now, stamp } from "../command/context";
 import { isWriteCommand } from "../command/logged";
 import { sampleAbsence, sampleLookup, sampleRemoval } from "../curve/follow";
 import { isSampled } from "../curve/sample";
@@ -30,7 +30,7 @@ import { databaseRoot, noteRemoved } from "./databases";
 import { disposeItem } from "./dispose";
 import { hasTagSet } from "./extension";
 import {
-  accessClock, COUNT_MASK, COUNT_ONE, expiryOf, flagsOf, keyLength, keyOf, setAccessClock, setExpiryField, setFlags,
+  COUNT_MASK, COUNT_ONE, expiryOf, flagsOf, keyLength, keyOf, setExpiryField, setFlags, setUseStamp, useStamp,
   VOLATILE,
 } from "./item";
 import { countsAsMissing, seesLease } from "./valueless";
@@ -174,7 +174,7 @@ export function touch(item: usize): void {
   if (countsOnlyChanges(item)) return;
   const flags = flagsOf(item);
   if ((flags & COUNT_MASK) != COUNT_MASK) setFlags(item, flags + COUNT_ONE);
-  if (accessClock(item) != (clock & 0x1ffff)) setAccessClock(item, clock);
+  if (useStamp(item) != stamp) setUseStamp(item, stamp);
 }
 
 /** Removes a key from the index and frees its item. */

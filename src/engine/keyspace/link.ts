@@ -2,13 +2,13 @@
 import { journalNewKey } from "../unit/journal";
 import { isJournaling } from "../unit/records";
 import { followChange } from "../bins/follow";
-import { clock } from "../command/context";
+import { stamp } from "../command/context";
 import { sampleWrite } from "../curve/follow";
 import { isSampled } from "../curve/sample";
 import { noteNewItem, noteRewritten } from "../eviction/queues";
 import { insert, Root } from "../index/table";
 import { NOTE_NEW } from "../layout/note";
-import { allocateItemWithReserve, free } from "../memory/heap";
+import { allocateItem, free } from "../memory/heap";
 import { noteBytes, wanted } from "../notify";
 import { noteForIndexes } from "../search/follow";
 import { isExporting, state } from "../state";
@@ -70,10 +70,10 @@ export function copyItem(item: usize, database: u32, key: usize, keyBytes: u32, 
   const flags = flagsOf(item);
   const expires = (flags & VOLATILE) != 0;
   const valueBytes = (flags & SEPARATE) != 0 ? 4 : inlineLength(item);
-  const fresh = allocateItemWithReserve(overhead(keyBytes, expires) + (isExtended ? EXTENSION_FIELDS : 0) + valueBytes);
+  const fresh = allocateItem(overhead(keyBytes, expires) + (isExtended ? EXTENSION_FIELDS : 0) + valueBytes);
   if (fresh == 0) return 0;
   const kept = (flags & (TYPE_MASK | RAW | SEPARATE | COMPRESSED)) | (isExtended ? HAS_EXTENSION : 0);
-  formatItem(fresh, kept | (expires ? HAS_EXPIRY_FIELDS : 0), database, key, keyBytes, clock);
+  formatItem(fresh, kept | (expires ? HAS_EXPIRY_FIELDS : 0), database, key, keyBytes, stamp);
   if (isExtended) setExtension(fresh, 0, 0, 0);
   shareValue(fresh, item);
   return fresh;

@@ -2,7 +2,7 @@
 import { moveBytes } from "../base/bytes";
 import { noteLeaving, noteReplacement } from "../eviction/queues";
 import { keyWheel, relink } from "../expiry/wheel";
-import { allocateItem, allocateItemWithReserve, free } from "../memory/heap";
+import { allocateItem, canAllocate, free, sizeOf } from "../memory/heap";
 import { preserve } from "../snapshot/copy-on-write";
 import { valueMoved } from "../value/value";
 import { extensionOf, newCas, setExtension } from "./extension";
@@ -18,10 +18,16 @@ export function moveItem(item: usize, slot: usize, size: u32): usize {
   return to;
 }
 
+/** Moves the item in `slot` to a smaller block if it uses under half of its own, and the limit allows for another. */
+export function shrinkItem(item: usize, slot: usize): void {
+  const size = itemBytes(item);
+  if (size * 2 < sizeOf(item) && canAllocate(size)) moveItem(item, slot, size);
+}
+
 /** Moves the item in `slot` to a block with an extension. Returns its new address, or 0 if out of memory. */
 export function addExtension(item: usize, slot: usize): usize {
   const size = itemBytes(item);
-  const fresh = allocateItemWithReserve(size + EXTENSION_FIELDS);
+  const fresh = allocateItem(size + EXTENSION_FIELDS);
   if (fresh == 0) return 0;
   preserve(item);
   noteLeaving(item);

@@ -1,24 +1,24 @@
 /**
- * Memory map of the RDB codec. Only the touched part of its 4 GiB becomes resident, so each area is sized for the worst
- * case and nothing is allocated.
+ * The areas of the RDB codec's memory, whose addresses `codecArea` gives (snapshot/rdb/areas.ts), and its results.
  *
  * Compiled by `tsc` and by `asc`.
  */
 
-/** Input: snapshot records, or a chunk of a file. It starts after the fixed map. */
-export const CODEC_INPUT: u32 = 0x04000000;
+/** Input: snapshot records, or a chunk of a file. */
+export const CODEC_INPUT: u32 = 0;
 /** A value stored outside its record, or decompressed from a file. */
-export const CODEC_VALUE: u32 = 0x44000000;
+export const CODEC_VALUE: u32 = 1;
 /** A key that was written as a number or compressed, or whose elements are being decoded. */
-export const CODEC_KEY: u32 = 0x64000000;
+export const CODEC_KEY: u32 = 2;
 /** Output: a chunk of a file, or snapshot records. */
-export const CODEC_OUTPUT: u32 = 0x84000000;
+export const CODEC_OUTPUT: u32 = 3;
 /** The encoded tags of the file's next key. */
-export const CODEC_TAGS: u32 = 0xbfff0000;
-/** RESP requests generated from records. */
-export const CODEC_REQUESTS: u32 = 0xc0000000;
+export const CODEC_TAGS: u32 = 4;
+/** What goes to a server apart from the output: RESP requests, or a single record. */
+export const CODEC_REQUESTS: u32 = 5;
+export const CODEC_AREAS: u32 = 6;
 
-/** Maximum length of a string in a file; it must fit its area. */
+/** Maximum length of a string in a file. */
 export const CODEC_STRING_MAX: u32 = 0x20000000;
 
 /** Results of `decode`. DECODE_MORE: it needs more input. */

@@ -22,7 +22,3 @@ export const COMPRESS_MAX: u32 = 16 * 1048576;
 export const COMPRESSED_BLOCK: u32 = 65536;
 /** A string must lose 1/GAIN_SHARE of its length, or it is not worth expanding at every read. */
 export const GAIN_SHARE: u32 = 8;
-
-/** Bits for what a member of an earlier release cannot compress, and its leader must therefore count in plain form. */
-export const PLAIN_HASHES: u32 = 1;
-export const PLAIN_LONG: u32 = 2;

@@ -52,8 +52,6 @@ export const SNAPSHOT_READ: u32 = 1280;
 export const APPLY_MICROS: u32 = 1344;
 /** With a log: f64 Unix milliseconds, written by the acceptor (acceptor/replication/reads/safe-time.ts). */
 export const SAFE_TIME: u32 = 1408;
-/** In the first shard's memory: 1 if searches rank by BM25 unless they name a scorer. */
-export const RANKS_BY_BM25: u32 = 1472;
 /**
  * The event classes that the acceptor wants notes for (note.ts). A request could not set them in time for a batch from
  * the log, or for the rest of a transaction. They may change amid a command.

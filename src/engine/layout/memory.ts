@@ -29,17 +29,20 @@
  *            DIRECT_OUT their replies
  *            EXPANDED   one compressed value in plain form, where it has no copy in the heap (compression/copies.ts)
  *            RDB_PLAIN  the same for the snapshot thread, which has no lock (snapshot/rdb/dict-writer.ts)
+ *            JOURNAL_SPARE  the records of the call during which the undo journal runs out of memory
  *            PAGES      one 16-byte entry for every 4 KiB page of the memory
  *            TOUCHED    one bit for every page: whether it is resident
- *            HEAP       everything else, to the end of the memory
+ *            HEAP       everything else, to the end of the memory, which grows with it (memory/commit.ts)
  */
 export const KIB: u32 = 1024;
 export const MIB: u32 = 1048576;
 
-/** Size of a Wasm32 memory in 64 KiB Wasm pages. A memory reserves all of it and touches only what it uses. */
+/** The full size of a Wasm32 memory in 64 KiB Wasm pages. A memory reserves these addresses from the start. */
 export const MEMORY_PAGES: u32 = 65536;
-/** The size where address space is scarce. It is `initialMemory` in asconfig.json. */
+/** The full size where address space is scarce. */
 export const SMALL_MEMORY_PAGES: u32 = 2048;
+/** The size of a new memory: the fixed areas, and a short heap with its headroom. It is `initialMemory` in asconfig.json. */
+export const FIRST_MEMORY_PAGES: u32 = 1280;
 
 export const CONTROL: u32 = 64 * KIB;
 export const CONTROL_SIZE: u32 = 4 * KIB;
@@ -161,8 +164,11 @@ export const PAGE: u32 = 4096;
 export const PAGE_SHIFT: u32 = 12;
 export const PAGE_ENTRY: u32 = 16;
 
+export const JOURNAL_SPARE: u32 = RDB_PLAIN + EXPANDED_SIZE;
+export const JOURNAL_SPARE_SIZE: u32 = 9 * MIB;
+
 /** The page table. */
-export const PAGES: u32 = RDB_PLAIN + EXPANDED_SIZE;
+export const PAGES: u32 = JOURNAL_SPARE + JOURNAL_SPARE_SIZE;
 export const PAGES_SIZE: u32 = 16 * MIB;
 
 /** The bitmap of resident pages, and their count in a page of its own. */

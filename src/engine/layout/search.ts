@@ -10,8 +10,8 @@ export const SEARCH_FIELDS_MAX: u32 = 256;
 export const DIMENSIONS_MAX: u32 = 16384;
 /** The KNN clause and the vector ranges of a query together. */
 export const PROBES_MAX: u32 = 4;
-/** A document whose indexed values have more bytes is not indexed. */
-export const DOCUMENT_BYTES_MAX: u32 = 1024 * 1024;
+/** A document whose indexed values have more bytes is not indexed. Its terms must fit a buffer of JSON_REPLY_MAX. */
+export const DOCUMENT_BYTES_MAX: u32 = 32 * 1024 * 1024;
 /** SORTBY compares this many bytes of a text. */
 export const SORT_TEXT_MAX: u32 = 1024;
 /** A longer word matches fuzzily only if it is equal. */
@@ -80,6 +80,8 @@ export const PLAN_COUNTS_WORDS: u32 = 16;
 export const PLAN_ESTIMATES_RECALL: u32 = 32;
 /** The time limit begins once the index has caught up. */
 export const PLAN_WAITS: u32 = 64;
+/** A document that is too large to index fails the search, since it might match. */
+export const PLAN_NEEDS_ALL: u32 = 128;
 
 /** The statistics of a word with a stem. */
 export const STEMMED_FORMS: u32 = 3;

@@ -30,6 +30,3 @@ export const CALLS_HELD: u32 = 66;
 export const CALLS_COMPLEX: u32 = 67;
 /** The frames have run, but the script is out of memory. */
 export const CALLS_FULL: u32 = 68;
-
-/** The end of the address space is kept for the records of the call during which the journal runs out of memory. */
-export const JOURNAL_SPARE_PAGES: u32 = 9 * 256;

@@ -73,7 +73,7 @@ function empty(k: SizeClass, c: u32): bool {
   const end: usize = freshOf(page);
   for (let block = start; block < end; block += k.size) {
     if (!isInUse(block)) continue;
-    const to = allocateBlock(c, 0);
+    const to = allocateBlock(c);
     assert(to != 0);
     moveBytes(to, block, k.size);
     if (c < NODES) itemMoved(block, to);

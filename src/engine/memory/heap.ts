@@ -3,6 +3,7 @@ import { PAGE, PAGE_SHIFT } from "../layout/memory";
 import { state } from "../state";
 import { FOR_WORK } from "./margin";
 import { ITEM_RUN } from "./blocks";
+import { commitHeap, FIRST_PAGE } from "./commit";
 import { mostPages } from "./grant";
 import { noteRunSize } from "./largest";
 import {
@@ -17,24 +18,19 @@ function pagesFor(size: u32): u32 {
   return (size >> PAGE_SHIFT) + <u32>((size & (PAGE - 1)) != 0);
 }
 
-/** Allocates an item; 0 if over the limit. Call `makeSpace` (eviction/reclaim.ts) first. */
+/**
+ * Allocates an item; 0 if even the reserve and the margin are spent. `makeSpace` (eviction/reclaim.ts) enforces the limit.
+ * The item may be of another size class than the one for which that has found a block, or follow some steps later.
+ */
 @inline
 export function allocateItem(size: u32): usize {
-  return size <= SLAB_BLOCK_MAX ? allocateBlock(ITEMS + classOf(size), 0) : allocateItemRun(size, 0);
-}
-
-/**
- * Allocates an item and may use the reserve. For commands that only rearrange data (EXPIRE, RENAME), which are not
- * refused when memory is full.
- */
-export function allocateItemWithReserve(size: u32): usize {
-  return size <= SLAB_BLOCK_MAX ? allocateBlock(ITEMS + classOf(size), FOR_WORK) : allocateItemRun(size, FOR_WORK);
+  return size <= SLAB_BLOCK_MAX ? allocateBlock(ITEMS + classOf(size)) : allocateItemRun(size);
 }
 
 /** A block for work in progress, which may use the reserve; 0 when even that is spent. */
 @inline
 export function allocateWork(size: u32): usize {
-  return size <= SLAB_BLOCK_MAX ? allocateBlock(WORK + classOf(size), FOR_WORK) : allocateRun(size, FOR_WORK);
+  return size <= SLAB_BLOCK_MAX ? allocateBlock(WORK + classOf(size)) : allocateRun(size, FOR_WORK);
 }
 
 export function allocateRun(size: u32, extra: u32): usize {
@@ -46,8 +42,8 @@ export function allocateRun(size: u32, extra: u32): usize {
   return address;
 }
 
-function allocateItemRun(size: u32, extra: u32): usize {
-  const address = allocateRun(size, extra);
+function allocateItemRun(size: u32): usize {
+  const address = allocateRun(size, FOR_WORK);
   if (address != 0) store<u32>(entryOf(pageOf(address)), ITEM_RUN, 4);
   return address;
 }
@@ -82,7 +78,7 @@ export function extend(block: usize, size: u32): bool {
 
 /** Whether a block of this size would fit into an empty heap. */
 export function canEverAllocate(size: u32): bool {
-  return pagesFor(size) <= mostPages();
+  return pagesFor(size) <= mostPages() && commitHeap(FIRST_PAGE + pagesFor(size));
 }
 
 /** Whether an item of this size can be allocated now. */

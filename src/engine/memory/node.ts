@@ -4,7 +4,6 @@
  */
 import { countUnowned } from "../snapshot/allowance";
 import { state } from "../state";
-import { FOR_WORK } from "./margin";
 import { allocateBlock, blockSize, classOf, freeBlock, NODES, sizeClass } from "./slab";
 
 /** Values of `Node.kind`. 0 marks a free block. */
@@ -39,7 +38,7 @@ export function nodeAt(address: usize): Node {
 
 /** Allocates a node with one reference. It may use the reserve, so that a write that has begun can end. 0 on failure. */
 export function allocateNode(bytes: u32, kind: u8, depth: u32): usize {
-  const address = allocateBlock(NODES + classOf(bytes), FOR_WORK);
+  const address = allocateBlock(NODES + classOf(bytes));
   if (address == 0) return 0;
   state().hasNodes = true;
   countUnowned(sizeClass(NODES + classOf(bytes)).size);

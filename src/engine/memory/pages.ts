@@ -12,38 +12,16 @@
  * No page beyond the limit and the caller's allowance (margin.ts) is allocated, and pages never allocated are never
  * touched. A shard that shares a budget first tries to have its limit raised (grant.ts).
  */
-import { COMPRESS_MAX } from "../layout/compression";
 import { SHARD_MAX_PAGES } from "../layout/budget";
-import { HEAP, PAGE, PAGE_ENTRY, PAGE_SHIFT, PAGES } from "../layout/memory";
+import { PAGE_ENTRY, PAGE_SHIFT, PAGES } from "../layout/memory";
 import { KIND_FREE, KIND_FREE_END, KIND_MASK, KIND_NONE, KIND_RUN, KIND_SLAB } from "../layout/page";
-import { JOURNAL_SPARE_PAGES } from "../layout/unit";
 import { RUN_BIN_COUNT, RUN_BINS, RUN_BITMAP, state } from "../state";
+import { FIRST_PAGE, hasHeadroom, lastPage, lastPossiblePage, mayExtendTo } from "./commit";
 import { ALL_PAGES, isGranted, mostPages, pagesOverLimit, UNIT_MAX_PAGES } from "./grant";
 import { marginPages, pagesOfAllowance } from "./margin";
 import { touchPages } from "./resident";
 
 export { KIND_MASK, KIND_RUN, KIND_SLAB };
-
-const FIRST_PAGE: u32 = HEAP >> PAGE_SHIFT;
-/** The end of the heap. The journal's spare pages follow, and one more, so that reading past a block stays in bounds. */
-@inline
-export function lastPage(): u32 {
-  return (<u32>memory.size() << (16 - PAGE_SHIFT)) - JOURNAL_SPARE_PAGES - 1;
-}
-
-/**
- * While a shard has long compressed values, its heap does not grow beyond this page. The rest is where one is expanded if
- * there is no memory for its copy. A fixed area would cost every shard those addresses.
- */
-@inline
-export function longAreaPage(): u32 {
-  return lastPage() - COMPRESS_MAX / PAGE;
-}
-
-@inline
-function highestTop(): u32 {
-  return state().longValues == 0 ? lastPage() : max(longAreaPage(), state().topPage);
-}
 
 const EXACT_BINS: u32 = 64;
 /** Compaction yields runs of a slab's length. Longer ones it yields only by chance. */
@@ -110,7 +88,10 @@ function mayUse(count: u32, extra: u32): bool {
 
 /** Whether the heap may grow up to the page `top`, for a run of `count`. Its free runs count too: they are resident. */
 function mayGrow(top: u32, count: u32, extra: u32): bool {
-  if (top > highestTop()) return false;
+  return top <= lastPossiblePage() && isWithinLimits(top, count, extra) && mayExtendTo(top, extra != 0);
+}
+
+function isWithinLimits(top: u32, count: u32, extra: u32): bool {
   const s = state();
   const heap = top - FIRST_PAGE;
   const least = min(extra, s.reservePages);
@@ -140,6 +121,14 @@ function tailPage(): u32 {
   const top = state().topPage;
   const kind = top == FIRST_PAGE ? KIND_NONE : kindOf(top - 1);
   return kind == KIND_FREE || kind == KIND_FREE_END ? top - numberOf(top - 1) : top;
+}
+
+/** Ends the heap before its last run, if that is free. A copy of the memory can then be shorter. */
+export function trimHeap(): void {
+  const s = state();
+  const tail = tailPage();
+  if (tail != s.topPage) unlink(tail, s.topPage - tail);
+  s.topPage = tail;
 }
 
 /** Allocates `count` contiguous pages, within the limit plus `allowance` pages or FOR_WORK. Returns 0 on failure. */
@@ -214,7 +203,7 @@ export function hasPages(count: u32): bool {
   const s = state();
   const top = s.topPage + count;
   // Far from the limit, which is usual, the top of the heap alone has them.
-  return (s.unitPages == 0 && top <= highestTop() && top - FIRST_PAGE <= s.limitPages) || hasPagesNearLimit(count);
+  return (s.unitPages == 0 && hasHeadroom(top) && top - FIRST_PAGE <= s.limitPages) || hasPagesNearLimit(count);
 }
 
 function hasPagesNearLimit(count: u32): bool {
@@ -224,7 +213,8 @@ function hasPagesNearLimit(count: u32): bool {
 /** A lower bound on the most contiguous pages that are free. It follows no list, so it needs no ownership. */
 export function longestFreeRun(): u32 {
   const s = state();
-  const untouched = s.limitPages - min(s.limitPages, s.topPage - FIRST_PAGE);
+  const most = s.lacksHeadroom ? min(s.limitPages, lastPage() - FIRST_PAGE) : s.limitPages;
+  const untouched = most - min(most, s.topPage - FIRST_PAGE);
   for (let index: i32 = RUN_BIN_COUNT / 64 - 1; index >= 0; index--) {
     const word = load<u64>(RUN_BITMAP + (index << 3));
     if (word == 0) continue;

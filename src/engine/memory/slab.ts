@@ -13,6 +13,7 @@
  */
 import { PAGE_SHIFT } from "../layout/memory";
 import { CLASS_COUNT, CLASS_ENTRY, CLASSES, state } from "../state";
+import { FOR_WORK } from "./margin";
 import { addressOf, allocatePages, entryOf, freePages, hasPages, KIND_RUN, KIND_SLAB, pageOf } from "./pages";
 
 export const SLAB_PAGES: u32 = 8;
@@ -113,10 +114,12 @@ function largeClassOf(size: u32): u32 {
 @inline
 export function available(c: u32): bool {
   const s = state();
-  return (sizeClass(c).free != 0 && s.usedPages <= s.limitPages) || hasPages(sizeClass(c).pages);
+  // Without headroom (commit.ts), only a spare slab ensures that a block of another class can be allocated too.
+  return (sizeClass(c).free != 0 && s.usedPages <= s.limitPages && !s.lacksHeadroom) || hasPages(sizeClass(c).pages);
 }
 
-export function allocateBlock(c: u32, extra: u32): usize {
+/** A new slab may use the reserve and the margin. */
+export function allocateBlock(c: u32): usize {
   const k = sizeClass(c);
   let page = k.current;
   if (page != 0) {
@@ -136,11 +139,11 @@ export function allocateBlock(c: u32, extra: u32): usize {
   if (page != 0) {
     leaveList(k, page);
   } else {
-    page = newSlab(c, extra);
+    page = newSlab(c);
     if (page == 0) return 0;
   }
   k.current = page;
-  return allocateBlock(c, extra);
+  return allocateBlock(c);
 }
 
 @inline
@@ -200,11 +203,9 @@ export function blockSize(block: usize): u32 {
   return sizeClass((load<u32>(entryOf(pageOf(block))) >> 4) & 255).size;
 }
 
-function newSlab(c: u32, extra: u32): u32 {
-  // A job allocates its item some steps after `makeSpace`. By then the space may have gone to another shard.
-  if (state().sharesBudget) extra = max(extra, state().reservePages / 2);
+function newSlab(c: u32): u32 {
   const k = sizeClass(c);
-  const start = allocatePages(k.pages, extra);
+  const start = allocatePages(k.pages, FOR_WORK);
   if (start == 0) return 0;
   const page = pageOf(start);
   for (let i: u32 = 0; i < k.pages; i++) store<u32>(entryOf(page + i), KIND_SLAB | (c << 4) | (i << 12));

@@ -54,10 +54,10 @@ export class Content {
 
 const ENDS: u32 = <u32>offsetof<Content>();
 const PRESENT: u32 = 1 << 31;
-/** In the units of layout/json.ts. It allows the longest document to be rendered, and the longest vector to be read. */
-const PATH_WORK_MAX: i64 = 32_000_000;
+/** In the units of layout/json.ts. It allows the longest document to be rendered, and the longest texts to be read. */
+const PATH_WORK_MAX: i64 = 160_000_000;
 
-/** The longest document's length then fits a u32. */
+/** A document of a million words then has a length that fits a u32. */
 const LENGTH_WEIGHT_MAX: f64 = 4096;
 
 // The types of values. A hash's values are raw.
@@ -87,6 +87,12 @@ function endEntry(content: Content, number: u32): u32 {
 @inline
 export function isPresent(content: Content, number: u32): bool {
   return (endEntry(content, number) & PRESENT) != 0;
+}
+
+/** Redis would index such a document, unlike one with any other failure. */
+@inline
+export function isOversized(content: Content): bool {
+  return content.failure >> 8 == FAILED_SIZE;
 }
 
 export function fieldBytes(schema: Schema, content: Content | null, number: u32): Span {
@@ -165,7 +171,7 @@ export function readContent(schema: Schema, item: usize, time: i64): Content | n
   const buffer = packed();
   const head = ENDS + (fieldCount(schema) << 2);
   let firstFailure: u32 = 0;
-  let length: u32 = 0;
+  let length: u64 = 0;
   beginReading();
   buffer.length = head;
   expiresAt = (flagsOf(item) & VOLATILE) != 0 ? expiryOf(item) : NEVER;
@@ -181,7 +187,7 @@ export function readContent(schema: Schema, item: usize, time: i64): Content | n
     if (hasFailed()) problem = FAILED_SIZE;
     if (problem != 0) buffer.length = fieldStart;
     if (field.kind == FIELD_TEXT) {
-      length += countTerms(contentOf(buffer, fieldStart)) * <u32>min(max(field.weight, 1), LENGTH_WEIGHT_MAX);
+      length += <u64>countTerms(contentOf(buffer, fieldStart)) * <u32>min(max(field.weight, 1), LENGTH_WEIGHT_MAX);
     }
     if (problem != 0 && firstFailure == 0) firstFailure = (problem << 8) | number;
     store<u32>(buffer.data + (number << 2), buffer.length | (isFound && problem == 0 ? PRESENT : 0), ENDS);
@@ -193,7 +199,7 @@ export function readContent(schema: Schema, item: usize, time: i64): Content | n
     const mayVanish = !schema.isJson && dictOf(item).expiring == dictOf(item).count;
     content.expiresAt = mayVanish ? min(expiresAt, earliestExpiry(dictOf(item))) : expiresAt;
     content.failure = firstFailure;
-    content.length = length;
+    content.length = <u32>min<u64>(length, u32.MAX_VALUE);
   }
   endReading();
   return content;

@@ -111,26 +111,21 @@ function isInCircle(clause: Clause, geohash: f64): bool {
   return distanceWithin(circle, geohash) != OUTSIDE;
 }
 
-/** BM25 if the plan has statistics. Otherwise each occurrence counts with its field's weight. */
+/** A clause without a slot among the statistics scores 0. */
 function scoreOfWord(search: Search, clause: Clause): f64 {
   const schema = indexOf(search).schema;
-  let score = NO_MATCH;
   for (let i: u32 = 0; i < spanLength(clause.fields); i++) {
     const field = fieldAt(schema, fieldOfClause(clause, i));
     const terms = fieldBytes(schema, search.content, fieldOfClause(clause, i));
     const end = endOfSpan(terms);
-    let occurrences: u32 = 0;
     addEffort(50 + 2 * spanLength(terms));
     for (let at = spanData(terms); at < end; at = endOfSpan(termAt(at))) {
       if (!matchesTerm(clause, field, termAt(at)) || isBoundary(at)) continue;
       if (clause.kind == QUERY_PHRASE && !continuesPhrase(clause, endOfSpan(termAt(at)), end)) continue;
-      if (field.kind != FIELD_TEXT) return 0;
-      if (spanLength(search.plan.statistics) != 0) return slotOfClause(clause) == 0 ? 0 : relevanceOf(search, clause);
-      occurrences++;
+      return field.kind != FIELD_TEXT || slotOfClause(clause) == 0 ? 0 : relevanceOf(search, clause);
     }
-    if (occurrences != 0) score = max<f64>(score, 0) + field.weight * occurrences;
   }
-  return score;
+  return NO_MATCH;
 }
 
 function continuesPhrase(clause: Clause, at: usize, end: usize): bool {

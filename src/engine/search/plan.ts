@@ -79,8 +79,9 @@ export class Search {
   isJson: bool;
   /** The index has been dropped or its database replaced, so the search must begin again. */
   isVoid: bool;
-  /** There was no memory to catch up, so neither postings nor codes can be relied on. */
+  /** Postings and codes may lack a document: there was no memory to catch up, or one is too large to index. */
   isBehind: bool;
+  hasMetOversized: bool;
   /** counts.ts: the counters will be right once it has caught up; and the totals have been taken from them. */
   isSettled: bool;
   isCounted: bool;

@@ -24,7 +24,7 @@ import { Tree } from "../tree/header";
 import { hasExpired, hasFormat } from "../value/value";
 import { addCodes, bytesOfCodes, clearCodes, codesOf, freeCodes } from "./codes";
 import { bytesOfCells, cellAt, claimCell, Column, formatColumn } from "./column";
-import { Content } from "./content";
+import { Content, isOversized } from "./content";
 import { addEffort } from "./effort";
 import { copyBlock, fieldAt, fieldCount, hasFieldFlag, locateSchema, Schema } from "./schema";
 
@@ -97,6 +97,8 @@ export class Index {
   changing: Update;
   removing: Update;
   counters: usize;
+  /** The rows whose document is too large to index. */
+  oversized: u32;
   /** Some keys may lack a row. The walk over the database goes on at this hash prefix. */
   isWalking: bool;
   walkPrefix: u32;
@@ -280,6 +282,7 @@ function countContent(index: Index, row: Row, content: Content, change: i32): vo
   const counters = countersOf(index, row.bin);
   if (content.failure != 0) {
     counters.failures += change;
+    if (isOversized(content)) index.oversized += change;
     return;
   }
   counters.documents += change;

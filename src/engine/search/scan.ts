@@ -5,11 +5,11 @@
 import { spanLength } from "../base/span";
 import { now } from "../command/context";
 import {
-  ORDER_DISTANCE, PLAN_COUNTS_WORDS, PLAN_FINDS_FAILED, PLAN_IS_NEAREST, QUERY_AND, QUERY_RANGE,
+  ORDER_DISTANCE, PLAN_COUNTS_WORDS, PLAN_FINDS_FAILED, PLAN_IS_NEAREST, PLAN_NEEDS_ALL, QUERY_AND, QUERY_RANGE,
 } from "../layout/search";
 import { free } from "../memory/heap";
 import { nextCandidate } from "./candidates";
-import { Content, readContent } from "./content";
+import { Content, isOversized, readContent } from "./content";
 import { isWantedBin } from "./counts";
 import { addEffort, effort } from "./effort";
 import { NO_MATCH, scoreOf } from "./match";
@@ -97,6 +97,7 @@ function testContent(search: Search, content: Content): bool {
   const plan = search.plan;
   search.content = content;
   if (!search.isCounted) search.failures += <u32>(content.failure != 0);
+  if (isOversized(content) && hasPlanFlag(search, PLAN_NEEDS_ALL)) search.hasMetOversized = true;
   if ((content.failure != 0) != hasPlanFlag(search, PLAN_FINDS_FAILED)) return true;
   if (hasPlanFlag(search, PLAN_COUNTS_WORDS)) {
     countMatch(search, content);
@@ -104,7 +105,8 @@ function testContent(search: Search, content: Content): bool {
     return true;
   }
   for (let i: u32 = 0; i < probeCount(search); i++) targetAt(search, i).distance = NaN;
-  const score = scoreOf(search, queryOf(search));
+  // Of the failed documents, FT.INFO names first one that fails the searches.
+  const score = content.failure != 0 ? <f64>isOversized(content) : scoreOf(search, queryOf(search));
   if (score == NO_MATCH) return true;
   if (!hasPlanFlag(search, PLAN_IS_NEAREST)) {
     countMatch(search, content);

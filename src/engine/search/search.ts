@@ -5,9 +5,9 @@
 import { spanData, spanLength } from "../base/span";
 import { argSpan, firstArg, setNow } from "../command/context";
 import { decidedNow } from "../expiry/undecided";
-import { INDEX_INCOMPLETE, INDEX_NOT_HERE, SEARCH_TIMED_OUT } from "../generated/texts";
+import { DOCUMENT_TOO_LARGE, INDEX_INCOMPLETE, INDEX_NOT_HERE, SEARCH_TIMED_OUT } from "../generated/texts";
 import { startSteps, SteppedJob } from "../job/job";
-import { PLAN_COUNTS_WORDS, PLAN_ESTIMATES_RECALL, PLAN_WAITS } from "../layout/search";
+import { PLAN_COUNTS_WORDS, PLAN_ESTIMATES_RECALL, PLAN_NEEDS_ALL, PLAN_WAITS } from "../layout/search";
 import { allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 import { failReply } from "../wire/reply";
@@ -61,9 +61,12 @@ function step(job: SearchJob): bool {
     if (index.isWalking || index.unmarked != 0) return outcome == NO_ROOM && refuse(INDEX_INCOMPLETE);
     search = job.search = newSearch(index);
   }
-  if (search != null && runPhases(job, search, until)) return search.phase == REPLYING && replySome(search, until);
-  failReply();
-  return true;
+  if (search == null || !runPhases(job, search, until)) {
+    failReply();
+    return true;
+  }
+  if (search.hasMetOversized) return refuse(DOCUMENT_TOO_LARGE);
+  return search.phase == REPLYING && replySome(search, until);
 }
 
 function replySome(search: Search, until: u64): bool {
@@ -94,7 +97,7 @@ function runPhases(job: SearchJob, search: Search, until: u64): bool {
     beginBorrowing();
     const hasMemory = scanRows(search, until);
     if (!endBorrowing(search) || !hasMemory) return false;
-    if (!hasScanned(search)) return true;
+    if (!hasScanned(search) || search.hasMetOversized) return true;
     if (mayHaveMissed(search)) {
       job.attempt++;
       search.isVoid = true;
@@ -118,6 +121,7 @@ function catchUp(search: Search, until: u64): bool {
   if (!lags(search) && !settle(search, until)) return false;
   search.isBehind = lags(search);
   if (search.isBehind && outcome != NO_ROOM) return false;
+  if (index.oversized != 0 && hasPlanFlag(search, PLAN_NEEDS_ALL)) search.isBehind = true;
   const updated = index.changing.row;
   if (updated != null) addCandidate(search, updated.id);
   if (search.isBehind) search.isSettled = false;

@@ -4,7 +4,8 @@ import { lastInteger, readInteger } from "../command/arguments";
 import { argc, clock, firstArg, nextArg, now, toEngineTime } from "../command/context";
 import { error, syntaxError } from "../command/errors";
 import { INVALID_FREQ, INVALID_IDLETIME, INVALID_TTL } from "../generated/texts";
-import { COUNT_MASK, COUNT_ONE, flagsOf, setAccessClock, setFlags } from "../keyspace/item";
+import { COUNT_MASK, COUNT_ONE, flagsOf, setFlags } from "../keyspace/item";
+import { setLastUse } from "../keyspace/last-use";
 import { NO_EXPIRY } from "../keyspace/link";
 import { hasLevel, LEVEL_8 } from "../level";
 
@@ -85,8 +86,8 @@ export function readRestoreExpiry(): i64 {
   return ttl == 0 ? NO_EXPIRY : isAbsolute ? toEngineTime(ttl) : ttl + now;
 }
 
-/** Applies IDLETIME and FREQ, clamped to what an item can store: about 36 hours and 3 accesses. */
+/** Applies IDLETIME and FREQ, clamped to what an item can store: about 190 days and 3 accesses. */
 export function restoreUse(item: usize): void {
-  if (idleSeconds >= 0) setAccessClock(item, clock - <u32>min<i64>(idleSeconds, 0x1ffff));
+  if (idleSeconds >= 0) setLastUse(item, clock - <u32>min<i64>(idleSeconds, clock));
   if (frequency >= 0) setFlags(item, (flagsOf(item) & ~COUNT_MASK) | (<u32>min<i64>(frequency, 3) * COUNT_ONE));
 }

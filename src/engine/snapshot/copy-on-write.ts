@@ -16,7 +16,7 @@ import { copyBytes } from "../base/bytes";
 import { followChange } from "../bins/follow";
 import { describeHeat } from "../bins/heat";
 import { binOfItem, isHiddenState } from "../bins/table";
-import { clock } from "../command/context";
+import { stamp } from "../command/context";
 import { countsOnlyChanges } from "../eviction/queues";
 import { physicalOf } from "../keyspace/databases";
 import { FETCHED, hasTagSet, STALE, TOKEN_SENT } from "../keyspace/extension";
@@ -103,7 +103,7 @@ function reportChange(item: usize, isFreed: bool): void {
   keepOldItem(item);
   if (isExporting()) followChange(item);
   noteForIndexes(item, isFreed);
-  if (countsOnlyChanges(item)) markModified(item, clock);
+  if (countsOnlyChanges(item)) markModified(item, stamp);
 }
 
 /** `preserve` for a change that an export can ignore, because the copy in the other group makes it by itself. */

@@ -7,7 +7,7 @@ import { span } from "../base/span";
 import { heatOf } from "../bins/heat";
 import { lastInteger, readInteger } from "../command/arguments";
 import {
-  adoptBlob, argc, argData, argLength, argSpan, clock, command, database, firstArg, isExternal, nextArg, root,
+  adoptBlob, argc, argData, argLength, argSpan, command, database, firstArg, isExternal, nextArg, root, stamp,
   selectDatabase, suppressNotes, toEngineTime,
 } from "../command/context";
 import { error, outOfMemory } from "../command/errors";
@@ -182,7 +182,7 @@ function loadItem(record: usize, key: usize, expiry: i64, value: usize, blob: us
   if (item == 0) return failLoad(blob);
   const itemFlags = (load<u8>(record, SNAPSHOT_TYPE) & TYPE_MASK) | ((flags & SNAPSHOT_RAW) != 0 ? RAW : 0)
     | (isExtended ? HAS_EXTENSION : 0) | (expiry != 0 ? HAS_EXPIRY_FIELDS : 0) | (isInline ? 0 : SEPARATE);
-  formatItem(item, itemFlags, database, key, keyBytes, clock);
+  formatItem(item, itemFlags, database, key, keyBytes, stamp);
   if (isExtended) {
     const cas = load<u64>(record, SNAPSHOT_CAS);
     setExtension(item, cas, load<u32>(record, SNAPSHOT_CLIENT_FLAGS), load<u32>(record, SNAPSHOT_MARKS));

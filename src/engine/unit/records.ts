@@ -4,14 +4,13 @@
  */
 import { moveBytes } from "../base/bytes";
 import { COMMAND_MAX } from "../layout/command";
-import { MIB, PAGE, STATS, UNIT, UNIT_SIZE } from "../layout/memory";
+import { JOURNAL_SPARE, JOURNAL_SPARE_SIZE, MIB, PAGE, STATS, UNIT, UNIT_SIZE } from "../layout/memory";
 import {
   STAT_CALLS, STAT_CALLS_ENTRY, STAT_DIRTY, STAT_ERRORS_BY_TEXT, STAT_EXPIRED_FIELDS, STAT_TEXTS_MAX,
 } from "../layout/stats";
-import { JOURNAL_SPARE_PAGES, UNIT_JOURNAL, UNIT_RECORDS } from "../layout/unit";
+import { UNIT_JOURNAL, UNIT_RECORDS } from "../layout/unit";
 import { ALL_PAGES } from "../memory/grant";
 import { allocateRun } from "../memory/heap";
-import { addressOf, lastPage } from "../memory/pages";
 import { SLAB_SIZE } from "../memory/slab";
 import { state } from "../state";
 
@@ -151,10 +150,10 @@ function addBlock(bytes: u32): void {
 
 function takeSpare(size: u32): bool {
   const j = journal();
-  if (j.usesSpare || size > JOURNAL_SPARE_PAGES * PAGE) return false;
+  if (j.usesSpare || size > JOURNAL_SPARE_SIZE) return false;
   j.usesSpare = true;
-  j.next = addressOf(lastPage());
-  j.end = addressOf(lastPage() + JOURNAL_SPARE_PAGES);
+  j.next = JOURNAL_SPARE;
+  j.end = JOURNAL_SPARE + JOURNAL_SPARE_SIZE;
   return true;
 }
 

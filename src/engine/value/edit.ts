@@ -15,10 +15,10 @@ import { cloneDict, formatDraft, releaseDict } from "../dict/version";
 import { noteEdited, reweigh } from "../eviction/queues";
 import { hasFieldTimer, stopFieldTimer } from "../expiry/field-timer";
 import { purgeOnAccess } from "../expiry/fields";
-import { inlineLength, itemBytes, typeOf } from "../keyspace/item";
+import { inlineLength, typeOf } from "../keyspace/item";
 import { find, lastSlot, removeItem, setLastSlot, touch } from "../keyspace/keys";
 import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
-import { moveItem } from "../keyspace/move";
+import { shrinkItem } from "../keyspace/move";
 import { SCRATCH_DRAFT, SCRATCH_ENTRY } from "../layout/memory";
 import { STAT_EXPIRED_FIELDS } from "../layout/stats";
 import { sizeOf } from "../memory/heap";
@@ -197,7 +197,7 @@ export function closeWrite(): u32 {
   } else {
     endInPlace();
     if (isEmptied) removeItem(root, openSlot, openHash, item);
-    else if (itemBytes(item) * 2 < sizeOf(item)) moveItem(item, openSlot, itemBytes(item));
+    else shrinkItem(item, openSlot);
   }
   if (!hasEditFailed) return isEmptied ? WRITE_EMPTIED : WRITE_DONE;
   failReply();

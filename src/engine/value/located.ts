@@ -1,7 +1,7 @@
 /** Looks up any key of a multi-key command, on whichever shard it is (cross-shard/remote.ts). */
 import { argData, argLength, frame, root } from "../command/context";
 import { hashOf } from "../index/hash";
-import { hasTagSet } from "../keyspace/extension";
+import { clientFlagsOf, hasTagSet, storedCasOf } from "../keyspace/extension";
 import { COMPRESSED, flagsOf, storedData, storedLength, TYPE_MASK } from "../keyspace/item";
 import { find, findToRead } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
@@ -14,6 +14,9 @@ import { outsideBytes } from "./value";
 @unmanaged
 export class Located {
   expiry: i64;
+  /** memcached's flags, and the CAS id if they are not 0. */
+  cas: u64;
+  clientFlags: u32;
   shard: u32;
   /** All further fields are 0 if the key is missing. */
   item: usize;
@@ -55,6 +58,8 @@ function describeKey(offset: usize, isRead: usize, _: usize): i64 {
   located.length = stringLength(item);
   located.hasOutside = outsideBytes(item) != 0;
   located.hasTagSet = hasTagSet(item);
+  located.clientFlags = clientFlagsOf(item);
+  if (located.clientFlags != 0) located.cas = storedCasOf(item);
   return 0;
 }
 

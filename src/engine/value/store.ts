@@ -1,6 +1,6 @@
 /** Stores a draft (dict/version.ts, tree/version.ts) under a key, in one step. */
 import { Span, spanData, spanLength } from "../base/span";
-import { clock, database, logicalDatabase, root, selectDatabase } from "../command/context";
+import { database, logicalDatabase, root, selectDatabase, stamp } from "../command/context";
 import { Dict, dictSize, isTrie } from "../dict/header";
 import { cloneDict, newDraft } from "../dict/version";
 import { makeSpace } from "../eviction/reclaim";
@@ -9,7 +9,7 @@ import { rootOf } from "../keyspace/databases";
 import { formatItem, HAS_EXPIRY_FIELDS, overhead, valueField } from "../keyspace/item";
 import { find, lastSlot, removeItem } from "../keyspace/keys";
 import { linkItem, NO_EXPIRY } from "../keyspace/link";
-import { allocateItemWithReserve } from "../memory/heap";
+import { allocateItem } from "../memory/heap";
 import { SLAB_SIZE } from "../memory/slab";
 import { logicalOf } from "../notify";
 import { countUnowned } from "../snapshot/allowance";
@@ -66,9 +66,9 @@ function storeNothing(old: usize, keyHash: u64): bool {
 
 function newItem(type: u32, key: Span, valueBytes: u32, expiry: i64): usize {
   const expires = expiry != NO_EXPIRY;
-  const item = allocateItemWithReserve(overhead(spanLength(key), expires) + valueBytes);
+  const item = allocateItem(overhead(spanLength(key), expires) + valueBytes);
   if (item == 0) return 0;
-  formatItem(item, type | (expires ? HAS_EXPIRY_FIELDS : 0), database, spanData(key), spanLength(key), clock);
+  formatItem(item, type | (expires ? HAS_EXPIRY_FIELDS : 0), database, spanData(key), spanLength(key), stamp);
   return item;
 }
 

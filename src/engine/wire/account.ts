@@ -3,10 +3,8 @@
  * sets for that. Charges are made in the open period. The acceptor closes it from time to time, and releases the closed
  * charges when their writes have been applied (replication/memory/charges.ts). Sizes are in bytes.
  */
-import { sizeCode } from "../base/size-code";
 import { UNIT } from "../layout/memory";
 import { DATABASES_MAX } from "../layout/placement";
-import { hasLevel, LEVEL_9 } from "../level";
 import { areaNext, areaStart, framer } from "./staging";
 
 /** Calls `largestAt` (memory/largest.ts) of a shard. */
@@ -220,9 +218,4 @@ export function chargeCopies(copies: f64): f64 {
   const unseen = min(unseenGrowth(), account().most / copies);
   open().worst += copies * unseen;
   return unseen + takeTolerance(copies);
-}
-
-/** The FRAME_BOUND for a size. Nodes of earlier releases would ignore it. */
-export function boundCode(bytes: f64): u32 {
-  return hasLevel(LEVEL_9) ? sizeCode(bytes) : 0;
 }

@@ -4,6 +4,7 @@
  * (command/bound.ts). Once the allowance is spent, such requests go to the acceptor.
  */
 import { parsedInteger, readSigned } from "../base/decimal";
+import { sizeCode } from "../base/size-code";
 import { GET, wordOf } from "../base/words";
 import { argLength, isExternal, nextArg } from "../command/context";
 import {
@@ -19,7 +20,7 @@ import {
 } from "../layout/growth-kinds";
 import { beginGauge, endGauge, stepGauge } from "../serial/gauge";
 import {
-  account, ACCOUNT_END, boundCode, bytesInFlight, hasToleranceFor, notePassedOn, noteResult, open, renewCharge, spend,
+  account, ACCOUNT_END, bytesInFlight, hasToleranceFor, notePassedOn, noteResult, open, renewCharge, spend,
   storedSize, takeTolerance, unseenGrowth, valueBound,
 } from "./account";
 import { hasPatterns } from "./key-patterns";
@@ -100,7 +101,7 @@ function chargePaths(database: u32, keys: u32, isShort: bool): bool {
     addTo(name, bytes);
     largest = max(largest, bytes);
   }
-  if (documents != 0) store<u8>(frameAt, boundCode(largest + takeTolerance(documents)), FRAME_BOUND);
+  if (documents != 0) store<u8>(frameAt, sizeCode(largest + takeTolerance(documents)), FRAME_BOUND);
   return true;
 }
 
@@ -145,7 +146,7 @@ function chargeSources(database: u32, found: f64): bool {
   const worst = size + unseenGrowth();
   const likely = size + max(0, bytesInFlight() - USUAL_IN_FLIGHT);
   if (!hasToleranceFor(1) || !spend(database, likely * factor + found, worst * factor + found)) return false;
-  store<u8>(frameAt, boundCode(worst + found + takeTolerance(1)), FRAME_BOUND);
+  store<u8>(frameAt, sizeCode(worst + found + takeTolerance(1)), FRAME_BOUND);
   open().inputs += found;
   for (let key = firstKey(frameAt); key != 0; key = nextKey(frameAt, key)) {
     if (isKeyWritten(frameAt, key)) noteResult(<u32>hashOfArgument(keyArgument(key)), size + found);

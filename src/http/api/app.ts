@@ -91,7 +91,13 @@ const COMMANDS = createRoute({
     query: CommandsQuery,
     body: { required: true, content: { 'application/json': { schema: CommandsRequest } } },
   },
-  responses: { 200: json(CommandsResponse, 'A result for each command.'), ...problems },
+  responses: {
+    200: json(CommandsResponse, 'A result for each command.'),
+    default: {
+      description: 'An error of the request, or of its only command.',
+      content: { ...problems.default.content, 'application/json': { schema: CommandsResponse } },
+    },
+  },
 });
 
 export function createApi(context: HttpContext): Api {

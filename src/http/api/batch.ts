@@ -10,6 +10,7 @@ import type { HttpContext } from '../context.js';
 import { documentOf } from '../json/document.js';
 import { type Encoding, JsonText } from '../json/reply-text.js';
 import { wordOf } from '../json/values.js';
+import { assertMayWriteKeys } from '../key-access.js';
 import { ttlMs } from '../keys/ttl.js';
 import { Problem } from '../problem.js';
 import { databaseOf } from '../target.js';
@@ -27,7 +28,7 @@ export async function runBatch(
   db: string | undefined,
 ): Promise<JsonText> {
   const { slices, config } = context.server;
-  const { databases, httpBatchLimit, httpApi } = config.current;
+  const { databases, httpBatchLimit } = config.current;
   // One object per operation, plus the root object and the array.
   const document = await slices.run(documentOf(body, { maxContainers: httpBatchLimit + 2 }));
   const frame = BatchEnvelope.safeParse(document);
@@ -35,9 +36,7 @@ export async function runBatch(
   const { encoding, operations: wanted } = frame.data;
   if (wanted.length > httpBatchLimit) throw new Problem(413, `at most ${httpBatchLimit} operations in one request`);
   const operations = await slices.run(operationsIn(wanted));
-  if (httpApi === 'read-only' && operations.some(({ op }) => op !== 'get')) {
-    throw new Problem(403, 'the API is read-only (http-api)');
-  }
+  if (operations.some(({ op }) => op !== 'get')) assertMayWriteKeys(context.server);
   const client = context.client('commands', databaseOf(db, databases), user);
   const requests = await slices.run(requestsOf(operations, encoding));
   const wantsBytes = encoding === 'base64' || operations.some((one) => one.op === 'get' && one.type !== 'string');

@@ -2,6 +2,7 @@
 import type { z } from '@hono/zod-openapi';
 import type { HttpContext } from '../context.js';
 import type { JsonText } from '../json/reply-text.js';
+import { mayWriteKeys } from '../key-access.js';
 import { Problem } from '../problem.js';
 import { explain } from '../validation.js';
 import { runBatch } from './batch.js';
@@ -21,7 +22,7 @@ export const BULK_HANDLERS: Readonly<Record<string, BulkHandler | undefined>> = 
     runBatch(context, user, body, parametersOf(query, DatabaseQuery).db),
   '/v1/commands': async (context, caller, body, query) => {
     const { db, encoding } = parametersOf(query, CommandsQuery);
-    const mayWrite = context.server.config.current.httpApi === 'read-write';
+    const mayWrite = mayWriteKeys(context.server);
     return runCommands(context, caller, await readCommands(context, body), { encoding, db, mayWrite });
   },
 };

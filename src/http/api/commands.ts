@@ -10,7 +10,7 @@ import type { HttpContext } from '../context.js';
 import { documentOf, RawNumber } from '../json/document.js';
 import { type Encoding, JsonText, type ReplyEncoding } from '../json/reply-text.js';
 import { wordOf } from '../json/values.js';
-import { Problem } from '../problem.js';
+import { Problem, statusOf } from '../problem.js';
 import { databaseOf } from '../target.js';
 import { explain } from '../validation.js';
 import { checkCommand } from './command-rules.js';
@@ -134,6 +134,7 @@ function* responseOf(
     if (outcome.status === 'rejected') {
       if (!(outcome.reason instanceof ReplyError)) throw outcome.reason;
       text.error(outcome.reason);
+      if (isOne) text.status = statusOf(outcome.reason);
       return;
     }
     text.add('{"result":');

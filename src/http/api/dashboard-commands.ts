@@ -4,6 +4,7 @@
  */
 import type { HttpContext } from '../context.js';
 import { JsonText } from '../json/reply-text.js';
+import { dashboardMayWrite } from '../key-access.js';
 import { Problem } from '../problem.js';
 import { explain } from '../validation.js';
 import { type Caller, readCommands, runCommands } from './commands.js';
@@ -20,7 +21,7 @@ export async function runDashboardCommands(
   const encoding = Encoding.safeParse(asked === 'escapes' ? 'base64' : asked);
   if (!encoding.success) throw new Problem(400, explain(encoding.error));
   const db = query?.get('db') ?? undefined;
-  const mayWrite = context.server.config.current.httpWrites;
+  const mayWrite = dashboardMayWrite(context.server);
   const replyEncoding = asked === 'escapes' ? asked : encoding.data;
   try {
     return await runCommands(context, caller, commands, { encoding: encoding.data, replyEncoding, db, mayWrite });

@@ -86,7 +86,9 @@ export function openEventStream(
   const transport: Transport = {
     kind: 'events',
     socket,
-    send: (bytes) => void res.write(bytes),
+    send: (bytes) => {
+      if (!res.writableEnded) res.write(bytes);
+    },
     heartbeat: () => {
       res.write(HEARTBEAT);
       return true;

@@ -22,6 +22,8 @@ export class Listeners {
   constructor(server: Parts) {
     this.#server = server;
     server.access.onChanged((user, isGone) => this.#checkUser(user, isGone));
+    // A later option of the same CONFIG SET may be refused, which takes this one back.
+    server.config.on('http-api', () => queueMicrotask(() => this.#checkApi()));
   }
 
   get isEmpty(): boolean {
@@ -75,10 +77,13 @@ export class Listeners {
     }
   }
 
+  #checkApi(): void {
+    for (const listener of this.#all) if (!listener.isAllowed) listener.transport.socket.destroy();
+  }
+
   /** Starts a graceful close of all listeners. */
   end(): void {
-    this.#flush();
-    for (const { transport } of this.#all) transport.end();
+    for (const listener of this.#all) listener.end();
   }
 
   /** Force-closes the remaining listeners. */

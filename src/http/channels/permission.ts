@@ -6,6 +6,7 @@ import type { Environment } from '../../acceptor/environment.js';
 import type { Name } from '../../acceptor/pubsub/delivery.js';
 import type { TopicKind } from '../../acceptor/pubsub/registry.js';
 import { type Command, commandByName } from '../../config/commands/table.js';
+import { assertMayWriteKeys } from '../key-access.js';
 import { Problem } from '../problem.js';
 
 function named(name: string): Command {
@@ -26,20 +27,7 @@ export function checkChannel(
   name: Name,
   user: User,
 ): void {
-  const { httpApi } = server.config.current;
-  if (httpApi === 'off') throw new Problem(404, 'the API is off (http-api)');
-  if (access === 'publish' && httpApi !== 'read-write') throw new Problem(403, 'the API is read-only (http-api)');
-  checkChannelRights({ server }, access, kind, name, user);
-}
-
-/** Throws a Problem if the user's ACL forbids the access. */
-export function checkChannelRights(
-  { server }: { readonly server: ClientParts },
-  access: 'publish' | 'subscribe',
-  kind: TopicKind,
-  name: Name,
-  user: User,
-): void {
+  if (access === 'publish') assertMayWriteKeys(server);
   const refusal = server.access.refusalTo(user, COMMANDS[access][kind], [name], () => 'name=http');
   if (refusal !== undefined) throw new Problem(403, refusal.text, {}, 'NOPERM');
 }

@@ -27,7 +27,7 @@ const Request = z.discriminatedUnion(
   'type',
   [
     z.strictObject({ type: z.literal('enter'), room: z.string(), name: z.string() }),
-    z.strictObject({ type: z.literal('say'), text: z.string() }),
+    z.strictObject({ type: z.literal('say'), text: z.string(), id: z.number().optional() }),
     z.strictObject({ type: z.literal('leave') }),
     z.strictObject({ type: z.literal('rooms') }),
   ],
@@ -73,7 +73,7 @@ export class Session implements Member {
       else {
         this.#rate.check(performance.now());
         if (request.type === 'enter') await this.#enter(roomOf(request.room), nameOf(request.name));
-        else await this.#say(request.text);
+        else await this.#say(request.text, request.id);
       }
     } catch (error) {
       if (error instanceof Unannounced) throw new Problem(504, error.message, {}, 'UNKNOWNOUTCOME');
@@ -117,7 +117,7 @@ export class Session implements Member {
     });
   }
 
-  /** The page asks every few seconds. A failure gets no answer, which the page would take for that of a message. */
+  /** The page asks every few seconds. A failure gets no answer, because the user has asked for nothing. */
   async #sendRooms(): Promise<void> {
     try {
       this.#listRate.check(performance.now());
@@ -127,10 +127,12 @@ export class Session implements Member {
     }
   }
 
-  async #say(text: string): Promise<void> {
+  /** A message with an `id` is confirmed to its sender. */
+  async #say(text: string, id: number | undefined): Promise<void> {
     if (this.#hub === undefined || this.#seat === undefined) throw new ChatError('enter a room first');
     checkChannel(this.#context, 'publish', 'channel', nameOfText(this.#hub.room.channel), this.#listener.user);
     await this.#hub.room.say(this.#seat.name, text);
+    if (id !== undefined) this.send({ type: 'said', id });
   }
 
   async #renew(): Promise<void> {

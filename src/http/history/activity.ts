@@ -1,6 +1,7 @@
 /** What the commands did between two readings of their statistics: the most called ones, and their latency. */
 
 import type { CommandMetrics } from '../../acceptor/stats/command-stats.js';
+import { sum } from '../../base/sum.js';
 import { STAT_SAMPLE_BUCKETS } from '../../engine/layout/stats.js';
 import { type Point, TOP_COMMANDS } from './series.js';
 
@@ -22,23 +23,19 @@ export function activityBetween(before: Metrics, now: Metrics, seconds: number):
     rates.push([name, calls / seconds]);
     const timed = histogram.map((count, i) => Math.max(0, count - (old?.histogram[i] ?? 0)));
     // Rare commands are always timed and frequent ones seldom, so a sample stands for its share of the calls.
-    const weight = calls / Math.max(1, sumOf(timed));
+    const weight = calls / Math.max(1, sum(timed));
     timed.forEach((count, i) => {
       buckets[i] = (buckets[i] as number) + count * weight;
     });
   }
   const top = rates.sort((a, b) => b[1] - a[1]).slice(0, TOP_COMMANDS);
-  if (sumOf(buckets) === 0) return { top, latency: {} };
+  if (sum(buckets) === 0) return { top, latency: {} };
   return { top, latency: { p50: bound(buckets, 0.5), p99: bound(buckets, 0.99), slowest: bound(buckets, 1) } };
-}
-
-function sumOf(numbers: readonly number[]): number {
-  return numbers.reduce((sum, number) => sum + number, 0);
 }
 
 /** The bounds are 1, 1, 2, 4, 8... The sums are made in one order, so that a share of 1 is reached exactly. */
 function bound(buckets: readonly number[], share: number): number {
-  const wanted = sumOf(buckets) * share;
+  const wanted = sum(buckets) * share;
   let seen = 0;
   const bucket = buckets.findIndex((count) => {
     seen += count;

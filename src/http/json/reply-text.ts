@@ -13,6 +13,8 @@ export type ReplyEncoding = Encoding | 'escapes';
 const CHUNK = 12 * 1024;
 
 export class JsonText {
+  /** The HTTP status of the response that has this text as its body. */
+  status = 200;
   readonly #parts: Buffer[] = [];
   #text = '';
   /** Total length of the flushed chunks. */

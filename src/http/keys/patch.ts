@@ -1,6 +1,7 @@
 /** PATCH of a key: atomically applies a JSON Merge Patch (RFC 7396) to a string, or edits to a collection. */
 
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { asBuffer } from '../../base/system/bytes.js';
 import { MODULE_TYPE_ID } from '../../config/commands/module-types.js';
 import { type CollectionType, collectionTypeOf } from '../../coordinator/handlers/compare-and-set/collection-types.js';
 import {
@@ -89,9 +90,9 @@ function kindOf({ type, commands }: Edits, exists: boolean, ignoresExistence: bo
   return exists ? 'edit' : 'replace';
 }
 
-function* merged({ buffer, byteOffset, byteLength }: Uint8Array, patch: Patch): Steps<Buffer> {
+function* merged(value: Uint8Array, patch: Patch): Steps<Buffer> {
   try {
-    return yield* mergePatch(Buffer.from(buffer, byteOffset, byteLength), patch);
+    return yield* mergePatch(asBuffer(value), patch);
   } catch (error) {
     throw error instanceof Problem && error.status === 400 ? new Problem(409, 'the value is no JSON document') : error;
   }

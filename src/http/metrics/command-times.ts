@@ -3,15 +3,15 @@
  * HISTOGRAM does, gives numbers that can fall, which `rate()` takes for a restart. So each scrape scales only the samples
  * since the previous one, and adds the result to totals that never fall.
  */
+
 import type { CommandMetrics } from '../../acceptor/stats/command-stats.js';
+import { sum } from '../../base/sum.js';
 
 export interface TimeTotals {
   /** Estimated calls in the buckets of `CommandMetrics.histogram`; not whole numbers. */
   readonly buckets: number[];
   micros: number;
 }
-
-const sum = (counts: readonly number[]): number => counts.reduce((total, n) => total + n, 0);
 
 export class CommandTimes {
   readonly totals = new Map<string, TimeTotals>();
@@ -28,8 +28,7 @@ export class CommandTimes {
       const calls = now.calls - (before?.calls ?? 0);
       // Calls of a command that has no sample yet are counted with the first one.
       if (calls <= 0 || now.timed <= 0) continue;
-      const totals = this.totals.get(name) ?? { buckets: now.histogram.map(() => 0), micros: 0 };
-      this.totals.set(name, totals);
+      const totals = this.totals.getOrInsertComputed(name, () => ({ buckets: now.histogram.map(() => 0), micros: 0 }));
       const since = before !== undefined && now.timed > before.timed ? before : undefined;
       const micros = Math.max(0, now.timedMicros - (since?.timedMicros ?? 0));
       totals.micros += (calls * micros) / (now.timed - (since?.timed ?? 0));

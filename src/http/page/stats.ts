@@ -14,6 +14,7 @@ import { clusterDocument } from '../../coordinator/topology/document.js';
 import type { ClusterParts } from '../../coordinator/topology/parts.js';
 import { VERSION } from '../../version.js';
 import { withEscapes } from '../json/escapes.js';
+import { dashboardMayWrite } from '../key-access.js';
 
 type Parts = Environment & Lifecycle & RequestParts & ClientParts & StatsParts & ClusterParts;
 
@@ -23,9 +24,10 @@ const WORD_MAX = 60;
 /** The response, as src/http/browser/dashboard reads it. */
 export type DashboardStats = ReturnType<typeof dashboardStats> extends Steps<infer Stats> ? Stats : never;
 
-export function* dashboardStats(server: Parts) {
+/** With `whyNoKeys`, the slow log is left out: its commands have keys and values. */
+export function* dashboardStats(server: Parts, whyNoKeys: string | null) {
   const { config, counters, clients, blocked, ports, stats, slowLog, since, now, toWallClock, elapsed } = server;
-  const { databases, maxmemory, maxmemoryPolicy, httpWrites } = config.current;
+  const { databases, maxmemory, maxmemoryPolicy } = config.current;
   const time = now();
   const { hits, misses, expired, evicted, commands, rejected, bytesIn, bytesOut } = counters.totals();
   const { used, resident } = memoryStats(server);
@@ -53,18 +55,21 @@ export function* dashboardStats(server: Parts) {
     commands: Object.fromEntries(
       [...stats.metrics()].map(([name, { calls, micros, failed }]) => [name, { calls, micros, failed }]),
     ),
-    slow: slowLog.newest(SLOW_ENTRIES).map(({ id, at, amount: micros, words, address, name }) => ({
-      id,
-      at,
-      micros,
-      address,
-      name,
-      words: words.map((word) => shortened(withEscapes(Buffer.from(word)))).join(' '),
-    })),
+    slow: slowLog
+      .newest(whyNoKeys === null ? SLOW_ENTRIES : 0)
+      .map(({ id, at, amount: micros, words, address, name }) => ({
+        id,
+        at,
+        micros,
+        address,
+        name,
+        words: words.map((word) => shortened(withEscapes(Buffer.from(word)))).join(' '),
+      })),
     slowMicros: config.current.slowlogLogSlowerThan,
     cluster,
     partitioning,
-    mayWrite: httpWrites,
+    whyNoKeys,
+    mayWrite: whyNoKeys === null && dashboardMayWrite(server),
   };
 }
 

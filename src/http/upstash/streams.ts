@@ -5,7 +5,6 @@ import { InProcessConnection } from '../../acceptor/clients/in-process/connectio
 import { ReplyParser } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { MessageEncoder } from '../../acceptor/pubsub/delivery.js';
 import { openEventStream } from '../channels/events.js';
-import { checkChannelRights } from '../channels/permission.js';
 import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
 import { assertMayRun } from '../request-checks.js';
@@ -38,7 +37,8 @@ export function subscribe(
   if (segments.length === 0) throw new Problem(400, `wrong number of arguments for '${command}' command`);
   const names = [...new Set(segments.map((segment) => decodeBytes(segment).toString('latin1')))];
   const listener = openEventStream(context, req, res, user, asEvent, (opened) => {
-    for (const name of names) opened.listen(command === 'subscribe' ? 'channel' : 'pattern', name, checkChannelRights);
+    opened.obeysHttpApi = false;
+    for (const name of names) opened.listen(command === 'subscribe' ? 'channel' : 'pattern', name);
   });
   req.resume();
   for (const [i, name] of names.entries()) listener?.send(eventOf(`${command},${name},${i + 1}`));
@@ -54,7 +54,9 @@ export function monitor(
   const { server } = context;
   if (isReadOnly) throw new Problem(403, "NOPERM a read-only token may not run the 'monitor' command", {}, 'NOPERM');
   assertMayRun(server.access, user, req, 'monitor');
-  const listener = openEventStream(context, req, res, user, asEvent, () => {});
+  const listener = openEventStream(context, req, res, user, asEvent, (opened) => {
+    opened.obeysHttpApi = false;
+  });
   req.resume();
   if (listener === undefined) return;
   const parser = new ReplyParser({

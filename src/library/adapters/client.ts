@@ -16,7 +16,7 @@ export interface Connection {
   readonly client: RedisClient;
   /** The client's `keyPrefix`, which `send` puts before the key and the tags. */
   readonly prefix: string;
-  /** For invalidations, scripts with one key, and commands whose first argument is their only key. */
+  /** For invalidations, and for commands whose first argument is their only key. */
   readonly send: Send;
   /** Whether commands for one key may overtake each other. */
   readonly mayReorder: boolean;
@@ -39,31 +39,25 @@ interface AnyClient {
 }
 
 interface IoredisCommand {
-  /** Called each time that it is sent. ioredis 4 does not pass the socket. */
-  toWritable(socket?: object): unknown;
+  /** Called each time that it is sent. */
+  toWritable(socket: object): unknown;
 }
 
 /** The commands of the adapters that a replica may answer from its own data. */
-const READS: ReadonlySet<unknown> = new Set(
-  'CACHE.GET CACHE.TAGS EVAL EXISTS FT.SEARCH GET PEXPIRETIME PTTL XRANGE'.split(' '),
-);
+const READS: ReadonlySet<unknown> = new Set('CACHE.GET CACHE.TAGS EXISTS FT.SEARCH PEXPIRETIME XRANGE'.split(' '));
 
 /** Overrides a type mapping of node-redis, so that strings arrive as text. */
 const PLAIN_TYPES = { typeMapping: {} };
 
-const keyIndexOf = (words: readonly string[]): number => (words[0] === 'EVAL' ? 3 : 1);
-
 export function keyOf(words: readonly string[]): string | undefined {
-  return words[0] === 'CACHE.INVALIDATE' || words[0] === 'CACHE.STALE' ? undefined : words[keyIndexOf(words)];
+  return words[0] === 'CACHE.INVALIDATE' || words[0] === 'CACHE.STALE' ? undefined : words[1];
 }
 
 /** The index from which all words are tags. */
 function firstTagOf(words: readonly string[]): number {
   if (keyOf(words) === undefined) return 1;
-  // The scripts of overwrite.ts have three arguments between the key and the tags.
-  if (words[0] === 'EVAL') return 7;
   if (words[0] === 'CACHE.GET') return 3;
-  if (words[0] === 'CACHE.LEASE') return words[2] === 'STRICT' ? 4 : 3;
+  if (words[0] === 'CACHE.LEASE') return words[2] === 'STRICT' || words[2] === 'WRITE' ? 4 : 3;
   return (words[0] === 'CACHE.SET' && words.indexOf('TAGS', 3) + 1) || words.length;
 }
 
@@ -74,8 +68,8 @@ export function withoutPrefix(names: readonly string[], prefix: string): string[
 
 function withPrefix(send: Send, prefix: string): Send {
   return async (words) => {
-    const [key, firstTag] = [keyIndexOf(words), firstTagOf(words)];
-    const reply = await send(words.map((word, i) => (i === key || i >= firstTag ? prefix + word : word)));
+    const firstTag = firstTagOf(words);
+    const reply = await send(words.map((word, i) => (i === 1 || i >= firstTag ? prefix + word : word)));
     return words[0] === 'CACHE.TAGS' ? withoutPrefix(reply as string[], prefix) : reply;
   };
 }
@@ -105,7 +99,7 @@ async function readAtMaster(client: Required<AnyClient>, command: IoredisCommand
   const { toWritable } = command;
   let isAtReplica = false;
   command.toWritable = (socket) => {
-    isAtReplica = socket !== undefined && client.nodes('slave').some(({ stream }) => stream === socket);
+    isAtReplica = client.nodes('slave').some(({ stream }) => stream === socket);
     return toWritable.call(command, socket);
   };
   const reply = await client.sendCommand(command);

@@ -6,19 +6,19 @@
  * the backlog is empty. So a caller never reads a value that it has failed to remove.
  */
 
-import type { Entry } from '../../base/leases.js';
 import { INVALIDATED_MAX } from '../../engine/layout/tags.js';
-import type { Write, WriteOutcome } from '../embed/cache-backend.js';
-import { isForbidden, isMistake, isReply, messageOf, replyOf } from '../embed/cache-errors.js';
+import { storingWords, type Write } from '../embed/cache-backend.js';
+import { isMistake, isRefusal, isReply, messageOf, replyOf } from '../embed/cache-errors.js';
 import { errorChannel, outageChannel } from '../embed/cache-events.js';
 import type { Send } from '../embed/cache-reads.js';
 import { PendingWrites } from '../embed/cache-writes.js';
+import type { OptionNames } from '../embed/option-names.js';
 import { positiveMs, type Span } from '../embed/span.js';
 import { Backlog, type Removal } from './backlog.js';
 import { type ClientSource, type Connection, connect, keyOf } from './client.js';
 import { Deadlines, idle } from './deadlines.js';
 import { findNewMasters } from './nodes.js';
-import { needsFallback, Overwriter } from './overwrite.js';
+import { overwrite } from './overwrite.js';
 import { ownInvalidations } from './own-invalidations.js';
 import { type Later, WriteQueue } from './write-queue.js';
 
@@ -31,13 +31,14 @@ export interface GuardOptions {
   readonly onError?: ((error: unknown) => void) | undefined;
 }
 
+export const GUARD_OPTIONS: OptionNames<GuardOptions> = { timeout: true, invalidationTimeout: true, onError: true };
+
 type Words = readonly string[];
 
 const TIMEOUT_MS = 500;
 const INVALIDATION_TIMEOUT_MS = 5000;
 const RETRY_MS = 100;
 const LOG_PAUSE_MS = 60_000;
-const FORBIDDEN_PAUSE_MS = 60_000;
 const TOPOLOGY_PAUSE_MS = 1000;
 /** No lease gets this token, so its release is a write without an effect. */
 const UNUSED_TOKEN = '9223372036854775807';
@@ -64,7 +65,7 @@ function sparseLogger(): (error: unknown) => void {
 /** A command that takes the way of `words`: to the same group, and through the log if they do. */
 function probeFor(words: Words): Words {
   const key = keyOf(words) ?? 'ringshard:probe';
-  const isWrite = words[0] === 'CACHE.LEASE' || words[0] === 'CACHE.SET' || words[0] === 'EVAL';
+  const isWrite = words[0] === 'CACHE.LEASE' || words[0] === 'CACHE.SET';
   return isWrite ? ['CACHE.RELEASE', key, UNUSED_TOKEN] : ['EXISTS', key];
 }
 
@@ -73,16 +74,15 @@ export class Guard {
   errors = 0;
   readonly timeoutMs: number;
   readonly #patienceMs: number;
+  /** For a missing key, between the steps of a write. */
+  readonly #leaseMs: number;
   readonly #source: ClientSource;
   readonly #onError: (error: unknown) => void;
   readonly #deadlines: Deadlines;
   readonly #backlog = new Backlog();
-  readonly #overwriter = new Overwriter();
   readonly #writes: WriteQueue;
   /** The deletions under way on a client that may reorder commands. */
   readonly #deletions = new PendingWrites();
-  /** The optional commands that were refused, each with its error while it is not sent. */
-  readonly #forbidden = new Map<string, unknown>();
   /** The keys whose write has timed out, and may still land after a newer one. Each has the end of those writes. */
   readonly #unsettled = new Map<string, Promise<unknown>>();
   /** Stops waiting for the current probe. */
@@ -102,6 +102,7 @@ export class Guard {
     this.timeoutMs = positiveMs(timeout, 'timeout');
     const patience = invalidationTimeout ?? Math.max(INVALIDATION_TIMEOUT_MS, this.timeoutMs);
     this.#patienceMs = positiveMs(patience, 'invalidationTimeout');
+    this.#leaseMs = Math.ceil(2 * Math.max(this.timeoutMs, this.#patienceMs));
     this.#deadlines = new Deadlines(Math.min(this.timeoutMs, this.#patienceMs));
     this.#writes = new WriteQueue(this.timeoutMs);
     this.#source = source;
@@ -144,44 +145,15 @@ export class Guard {
    * For commands that do no harm if they are lost or late: reads, leases, and writes under a lease. Rejects at once
    * during an outage. Its errors have been reported, if they are tolerable. `via` sends it in place of the client.
    */
-  send(words: Words, via?: Send, onFailure = this.#onFailure): Promise<unknown> {
+  send(words: Words, via?: Send): Promise<unknown> {
     if (this.#outage !== undefined) {
       void this.#recover();
       return Promise.reject(this.#outage.error);
     }
     if (this.#unsettled.size !== 0 && this.#unsettled.has(String(keyOf(words))))
       return Promise.reject(new Error(`a write of ${keyOf(words)} is still unanswered`));
-    return this.#timed(words, this.timeoutMs, onFailure, undefined, via);
+    return this.#timed(words, this.timeoutMs, this.#onFailure, undefined, via);
   }
-
-  /** Like `send`, for a command that must run after one that has just been sent. Only a pool has to wait for that. */
-  sendBehind(earlier: Promise<unknown>, words: Words): Promise<unknown> {
-    return this.send(words, async () => {
-      const { mayReorder, send } = this.#connection ?? (await this.connection());
-      if (mayReorder) await earlier;
-      return send(words);
-    });
-  }
-
-  /**
-   * Like `send`, for a command that earlier releases did without, so that a user's permissions may lack it. The caller
-   * falls back if `isForbidden`. That is reported once, and the command is tried again only after a pause.
-   */
-  sendOptional(words: Words): Promise<unknown> {
-    const refusal = this.#forbidden.get(words[0] as string);
-    return refusal === undefined ? this.send(words, undefined, this.#onOptionalFailure) : Promise.reject(refusal);
-  }
-
-  readonly #onOptionalFailure = (error: unknown, words: Words): void => {
-    const name = words[0] as string;
-    if (!isForbidden(error)) this.#onFailure(error, words);
-    else if (this.#forbidden.get(name) === undefined) {
-      if (!this.#forbidden.has(name))
-        this.report(new Error(`${messageOf(error)} (the cache does without it, but less well)`, { cause: error }));
-      this.#forbidden.set(name, error);
-      void idle(FORBIDDEN_PAUSE_MS).then(() => this.#forbidden.set(name, undefined));
-    }
-  };
 
   /** Gives up a lease, even during an outage, so that nobody waits for its end. Never rejects. */
   async release(key: string, token: string): Promise<void> {
@@ -189,33 +161,28 @@ export class Guard {
     if (this.isAvailable) await sent;
   }
 
-  /** Each step is sent like `send`, so the caller must remove the old value after an error. See overwrite.ts. */
-  overwrite(write: Write, fallback: () => Promise<WriteOutcome>): Promise<WriteOutcome> {
-    const onFailure = (error: unknown, words: Words): void => {
-      if (!needsFallback(error)) this.#onFailure(error, words);
-    };
-    const send: Send = (words) => this.send(words, undefined, onFailure);
-    return this.#inTurn(write, (later) => this.#overwriter.write(write, later, send, fallback));
+  /** Each step is sent like `send`, so the caller must remove the old value after an outage. See overwrite.ts. */
+  overwrite(write: Write): Promise<boolean> {
+    return this.#inTurn(write, (later) => overwrite(write, this.#leaseMs, later, (words) => this.send(words)));
   }
 
-  #inTurn(write: Write, act: (later: Later) => Promise<WriteOutcome>): Promise<WriteOutcome> {
+  #inTurn<T>(write: Write, act: (later: Later) => Promise<T>): Promise<T> {
     return ownInvalidations.during([write.key], this.#writes.run(write, this.#deletions.endOf(write.key), act));
   }
 
   /**
-   * Like `overwrite`, but if it fails, the key is removed: it has an old value, or may get this one late. `wider` is a tag
-   * of the key, for a full backlog. A plain write is one CACHE.SET, which is not void if it runs late.
+   * Like `overwrite`, but after an outage the key is removed: it has an old value, or may get this one late. `wider` is a
+   * tag of the key, for a full backlog. A plain write is one CACHE.SET, which is not void if it runs late.
    */
-  replace(given: Omit<Write, 'leaseMs'>, wider: string, isPlain: boolean): Promise<WriteOutcome> {
-    const write = { ...given, leaseMs: Math.ceil(2 * Math.max(this.timeoutMs, this.#patienceMs)) };
+  replace(write: Write, wider: string, isPlain: boolean): Promise<unknown> {
     if (isPlain) return ownInvalidations.during([write.key], this.#replace(write, wider, undefined));
     return this.#inTurn(write, (later) => this.#replace(write, wider, later));
   }
 
   /** `later` is undefined for a plain write. */
-  async #replace(write: Write, wider: string, later: Later | undefined): Promise<WriteOutcome> {
+  async #replace(write: Write, wider: string, later: Later | undefined): Promise<unknown> {
     const isPlain = later === undefined;
-    const words = ['CACHE.SET', write.key, write.text, ...write.expiry, 'TAGS', ...write.tags];
+    const words = storingWords(write);
     const removal: Removal = ['UNLINK', write.key];
     const removeLater = (error: unknown): void => {
       if (!this.#backlog.add(removal, wider)) this.report(failureOf(error, false));
@@ -227,16 +194,12 @@ export class Guard {
     }
     let hasFailed = false;
     const send: Send = (step) => (hasFailed ? Promise.reject(silenceOf(this.timeoutMs)) : this.#transmit(step));
-    const fallback = async (): Promise<WriteOutcome> => {
-      if (isPlain || this.#forbidden.has('CACHE.LEASE')) await send(words);
-      else if ((await this.#setUnderLease(write, words, () => hasFailed)) === null) return 'overtaken';
-      return 'stored';
-    };
-    const sent = isPlain ? fallback() : this.#overwriter.write(write, later, send, fallback);
+    const sent = isPlain ? send(words) : overwrite(write, this.#leaseMs, later, send);
     try {
       const limitMs = this.#hasAnswered ? this.timeoutMs * (isPlain ? 1 : 2) : this.#patienceMs;
-      return (await this.#timed(words, limitMs, this.#onFailure, removeLater, () => sent)) as WriteOutcome;
+      return await this.#timed(words, limitMs, this.#onFailure, removeLater, () => sent);
     } catch (error) {
+      if (isRefusal(error)) throw error;
       hasFailed = true;
       this.#avoidUntil(sent, String(removal[1]));
       // In the client's queue it is right behind the write. Only some clients change their order.
@@ -245,33 +208,6 @@ export class Guard {
       else removeLater(error);
       throw error;
     }
-  }
-
-  /**
-   * Any later change of the key ends the lease, and so voids a late write. Resolves to null if it has stored nothing.
-   *
-   * `#store` in embed/cache.ts sends the same commands, but fails differently. There the deletion is an invalidation, which
-   * may wait long and reject, and a refused lease stores nothing. Here the steps share the time limit of `#replace`, which
-   * also handles their errors, and a user who may not lease still gets the value stored.
-   */
-  async #setUnderLease({ key, tags, leaseMs }: Write, words: Words, hasFailed: () => boolean): Promise<unknown> {
-    const { mayReorder, send } = this.#connection ?? (await this.connection());
-    if (hasFailed()) return null;
-    const removed = send(['UNLINK', key]);
-    const lease = ['CACHE.LEASE', key, `${leaseMs}`, ...tags];
-    const leased = mayReorder ? removed.then(() => send(lease)) : send(lease);
-    const reply = await Promise.all([removed, leased]).catch((error: unknown) => {
-      if (!isForbidden(error) || hasFailed()) throw error;
-    });
-    if (reply === undefined) {
-      // Earlier releases did without the command, so a user's permissions may lack it.
-      const stored = await send(words);
-      this.#forbidden.set('CACHE.LEASE', undefined);
-      return stored;
-    }
-    const [, , token] = reply[1] as Entry<string>;
-    if (token === null) return null;
-    return send(hasFailed() ? ['CACHE.RELEASE', key, token] : words.toSpliced(3, 0, 'LEASE', token));
   }
 
   /** After a fail-over, the outage can end while the write still waits on the old master's connection. */
@@ -421,12 +357,11 @@ export class Guard {
 
   async #probe(words: Words, waitMs: number): Promise<'prompt' | 'late' | 'failed' | 'unanswered'> {
     const deadline = this.#deadlines.start(this.timeoutMs, ignore);
-    const answered = new Promise<boolean>((resolve) => {
-      this.#abandonProbe = resolve;
-      void this.#transmit(words)
-        .then(() => true, isReply)
-        .then(resolve);
-    });
+    const { promise: answered, resolve } = Promise.withResolvers<boolean>();
+    this.#abandonProbe = resolve;
+    void this.#transmit(words)
+      .then(() => true, isReply)
+      .then(resolve);
     const isAnswered = await Promise.race([answered, idle(waitMs)]);
     const isPrompt = this.#deadlines.stop(deadline);
     if (isAnswered === undefined) return 'unanswered';

@@ -1,11 +1,16 @@
-/** A store for Keyv 5 and 6, and so for cache-manager and NestJS. Each key has its namespace as a tag. */
+/**
+ * A store for Keyv 5 and 6, and so for cache-manager, cacheable and NestJS. Each key has its namespace as a tag. It has the
+ * interface of Keyv 5, with relative times. Keyv 6 wraps such a store, as long as that declares no `capabilities`.
+ */
+
 import { EventEmitter } from 'node:events';
 import { setTimeout as after } from 'node:timers/promises';
-import { isForbidden } from '../embed/cache-errors.js';
-import { EntryReader, givenTags, tagList } from '../embed/cache-reads.js';
+import { isRefusal } from '../embed/cache-errors.js';
+import { givenTags, readEntry, tagList } from '../embed/cache-reads.js';
 import { PendingWrites } from '../embed/cache-writes.js';
+import { checkOptionNames } from '../embed/option-names.js';
 import { type ClientSource, senderOf, withoutPrefix } from './client.js';
-import { Guard, type GuardOptions } from './guard.js';
+import { GUARD_OPTIONS, Guard, type GuardOptions } from './guard.js';
 import { clientOfNode, nodesOf } from './nodes.js';
 
 export interface KeyvStoreOptions extends GuardOptions {
@@ -24,10 +29,7 @@ interface Written {
 /** About 140,000 years. A longer time means for ever. */
 const TTL_MAX_MS = 2 ** 52;
 const BATCH = 500;
-/**
- * A new key is leased during its `set`, as is any key that release 0.4.0 sets. A read pauses for these times before it
- * calls that a miss.
- */
+/** A new key is leased during its `set`. A read pauses for these times before it calls that a miss. */
 const LEASED_PAUSES_MS = [0, 1, 4, 15, 30, 50, 100, 100, 200];
 
 /** If the server is unavailable, a read is a miss, a write returns false, and a removal rejects. */
@@ -38,10 +40,10 @@ export class KeyvStore extends EventEmitter {
   readonly opts: KeyvStoreOptions & { readonly dialect: 'redis' };
   readonly #guard: Guard;
   readonly #writes = new PendingWrites();
-  readonly #reader = new EntryReader((words) => this.#guard.sendOptional(words));
 
   constructor(client: ClientSource, options: KeyvStoreOptions = {}) {
     super();
+    checkOptionNames(options, { ...GUARD_OPTIONS, tags: true, lease: true });
     this.opts = { ...options, dialect: 'redis' };
     this.#guard = new Guard(client, options);
   }
@@ -56,7 +58,7 @@ export class KeyvStore extends EventEmitter {
     return value as Value | undefined;
   }
 
-  /** `ttl` is in milliseconds. */
+  /** `ttl` is in milliseconds. If the server refuses the value, this rejects, and the old value stays. */
   async set(key: string, value: unknown, ttl?: number): Promise<boolean> {
     if (typeof value !== 'string') throw new TypeError("KeyvStore needs Keyv's serialization");
     const expiry = ttl && ttl < TTL_MAX_MS ? ['PX', String(Math.max(1, Math.ceil(ttl)))] : [];
@@ -67,6 +69,7 @@ export class KeyvStore extends EventEmitter {
       await this.#writes.add(write.key, written);
       return true;
     } catch (error) {
+      if (isRefusal(error)) throw error;
       this.#tolerate(error);
       return false;
     }
@@ -140,21 +143,12 @@ export class KeyvStore extends EventEmitter {
 
   /** Keyv cannot refresh a value, so a stale one is a miss. Errors of the option `tags` are thrown, not rejected. */
   #read(key: string, tries = 0): Promise<string | undefined> {
-    const name = this.#prefix + key;
-    return this.#reader.read(name, this.#tagsOf(key)).then(
-      async ([state, text]) => {
-        const pauseMs = LEASED_PAUSES_MS[tries];
-        if (state !== 'loading' || pauseMs === undefined) return state === 'fresh' ? (text as string) : undefined;
-        if (pauseMs !== 0) await after(pauseMs);
-        return this.#read(key, tries + 1);
-      },
-      (error: unknown) => (isForbidden(error) ? this.#readPlainly(name) : Promise.reject(error)),
-    );
-  }
-
-  /** The first release read with GET, and its users may have no other permission. An empty value is a lease. */
-  async #readPlainly(name: string): Promise<string | undefined> {
-    return ((await this.#guard.send(['GET', name])) as string | null) || undefined;
+    return readEntry(this.#guard, this.#prefix + key, this.#tagsOf(key)).then(async ([state, text]) => {
+      const pauseMs = LEASED_PAUSES_MS[tries];
+      if (state !== 'loading' || pauseMs === undefined) return state === 'fresh' ? (text as string) : undefined;
+      if (pauseMs !== 0) await after(pauseMs);
+      return this.#read(key, tries + 1);
+    });
   }
 
   /**

@@ -3,15 +3,18 @@
  * `cached`, with that one's leases, tags and TTL. Its embedding is a hash in a search index, and only leads to the
  * answer. So an embedding that outlives its answer does no harm, and is deleted when a search finds it.
  */
+
 import { createHash } from 'node:crypto';
 import { Cache, type CacheStats } from '../embed/cache.js';
 import { report, tellCaller } from '../embed/cache-backend.js';
 import { messageOf } from '../embed/cache-errors.js';
-import { type CachedOptions, checkOptions, type Load, type Serializer } from '../embed/cache-options.js';
-import { EntryReader, tagList } from '../embed/cache-reads.js';
+import { type CachedOptions, checkTimes, type Load, type Serializer } from '../embed/cache-options.js';
+import { readEntry, tagList } from '../embed/cache-reads.js';
+import { checkOptionNames, type OptionNames } from '../embed/option-names.js';
+import { defaultSerializer } from '../embed/serializers.js';
 import type { ClientSource } from './client.js';
 import { type Embedding, EmbeddingIndex, type IndexOptions, type Neighbour } from './embedding-index.js';
-import { Guard, type GuardOptions } from './guard.js';
+import { GUARD_OPTIONS, Guard, type GuardOptions } from './guard.js';
 
 export interface SemanticCacheOptions extends IndexOptions, GuardOptions {
   /** How far a stored embedding may be from the caller's. */
@@ -52,7 +55,7 @@ interface Question {
 const LEASE_MS = 120_000;
 /** The most embeddings that one search returns. */
 const PAGE_MAX = 100;
-const OPTIONS = ['name', 'dimensions', 'distance', 'metric', 'serializer', 'timeout', 'invalidationTimeout', 'onError'];
+const NEIGHBOURHOOD: OptionNames<Neighbourhood> = { scope: true, distance: true };
 
 const digestOf = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex').slice(0, 32);
 
@@ -71,20 +74,24 @@ export class SemanticCache {
   readonly #guard: Guard;
   readonly #index: EmbeddingIndex;
   readonly #answers: Cache;
-  readonly #reader = new EntryReader((words) => this.#guard.send(words));
   readonly #distance: number;
   readonly #serializer: Serializer;
   /** The hits that a search has found. `#answers` counts the others. */
   #nearHits = 0;
 
   constructor(client: ClientSource, options: SemanticCacheOptions) {
-    const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
-    // A `ttl` that was ignored here would keep the answers for ever.
-    if (unknown !== undefined) throw new TypeError(`${unknown} must not be given to createSemanticCache`);
+    checkOptionNames(options, {
+      ...GUARD_OPTIONS,
+      name: true,
+      dimensions: true,
+      distance: true,
+      metric: true,
+      serializer: true,
+    });
     this.#distance = checkedDistance(options.distance);
     this.#guard = new Guard(client, options);
     this.#index = new EmbeddingIndex(this.#guard, options);
-    this.#serializer = options.serializer ?? JSON;
+    this.#serializer = options.serializer ?? defaultSerializer;
     this.#answers = new Cache(this.#guard, this.#serializer);
   }
 
@@ -93,10 +100,12 @@ export class SemanticCache {
    * callers that miss with equal embeddings, only one calls `load`. If the server is unavailable, each caller loads.
    */
   async cached<T>(embedding: Embedding, options: SemanticCachedOptions, load: Load<T>): Promise<T> {
+    checkOptionNames(options, { ...NEIGHBOURHOOD, ttl: true, tags: true, lease: true, signal: true, onError: true });
     const question = this.#questionOf(embedding, options);
     const tags = [this.#tagOf(question.scope), ...tagList(options.tags ?? [])];
-    const forAnswer = { ...options, tags, stale: 0, lease: options.lease ?? LEASE_MS };
-    checkOptions(forAnswer);
+    const { scope: _scope, distance: _distance, lease = LEASE_MS, ...shared } = options;
+    const forAnswer = { ...shared, tags, lease };
+    checkTimes(forAnswer);
     options.signal?.throwIfAborted();
     const match = await this.#nearest<T>(question, tags, options).catch((error) => this.#tolerate(error, options));
     if (match !== undefined) {
@@ -125,12 +134,14 @@ export class SemanticCache {
     embedding: Embedding,
     options: Neighbourhood & Pick<CachedOptions, 'tags'>,
   ): Promise<SemanticMatch<T> | undefined> {
+    checkOptionNames(options, { ...NEIGHBOURHOOD, tags: true });
     const question = this.#questionOf(embedding, options);
     return this.#nearest<T>(question, tagList(options.tags ?? []), {}).catch((error) => this.#tolerate(error, {}));
   }
 
   /** Deletes all answers within the distance, and returns their number. Rejects if the server is unavailable. */
   async forget(embedding: Embedding, options: Neighbourhood): Promise<number> {
+    checkOptionNames(options, NEIGHBOURHOOD);
     const question = this.#questionOf(embedding, options);
     let count = 0;
     const remove = async (id: string): Promise<void> => {
@@ -206,7 +217,7 @@ export class SemanticCache {
   ): Promise<SemanticMatch<T> | 'skipped' | 'removed'> {
     const key = this.#keyOf(id);
     // A search counts as no access, so the embedding of a popular answer would be evicted early.
-    const [[state, text]] = await Promise.all([this.#reader.read(key, tags), this.#index.touch(id)]);
+    const [[state, text]] = await Promise.all([readEntry(this.#guard, key, tags), this.#index.touch(id)]);
     try {
       if (state === 'fresh') return { value: this.#serializer.parse(text as string) as T, distance };
     } catch (error) {

@@ -82,7 +82,6 @@ export class WriteQueue {
 /** Returns the function that removes the entry again. */
 function list(lists: ByName, given: string, later: Later): () => void {
   const name = String(given);
-  const set = lists.get(name) ?? new Set();
-  lists.set(name, set.add(later));
+  const set = lists.getOrInsertComputed(name, () => new Set()).add(later);
   return () => set.delete(later) && set.size === 0 && lists.delete(name);
 }

@@ -1,7 +1,9 @@
 /** The embedded client's methods for Bloom filters. */
+
 import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
 import { GroupMethods } from './group-methods.js';
+import { checkOptionNames, type OptionNames } from './option-names.js';
 import { type Key, optionWords, type Value } from './words.js';
 
 export interface BloomOptions {
@@ -28,9 +30,14 @@ export interface BloomInfo {
   readonly expansion: number;
 }
 
+const BLOOM_OPTIONS: OptionNames<BloomOptions> = { errorRate: true, capacity: true, expansion: true };
+const INSERT_OPTIONS: OptionNames<BloomInsertOptions> = { ...BLOOM_OPTIONS, noCreate: true };
+
 export class BloomMethods extends GroupMethods {
   /** Rejects if the key exists. */
-  async bfReserve(key: Key, { errorRate = 0.01, capacity = 100, expansion }: BloomOptions = {}): Promise<void> {
+  async bfReserve(key: Key, options: BloomOptions = {}): Promise<void> {
+    checkOptionNames(options, BLOOM_OPTIONS);
+    const { errorRate = 0.01, capacity = 100, expansion } = options;
     await this.callWords(['BF.RESERVE', key, errorRate, capacity, ...optionWords({ EXPANSION: expansion })]);
   }
 
@@ -45,7 +52,8 @@ export class BloomMethods extends GroupMethods {
   }
 
   /** Like `bfMAdd`. The options apply if it creates the filter. */
-  bfInsert(key: Key, items: readonly Value[], options: BloomInsertOptions = {}): Promise<boolean[]> {
+  async bfInsert(key: Key, items: readonly Value[], options: BloomInsertOptions = {}): Promise<boolean[]> {
+    checkOptionNames(options, INSERT_OPTIONS);
     const { errorRate, capacity, expansion, noCreate } = options;
     const words = optionWords({ ERROR: errorRate, CAPACITY: capacity, EXPANSION: expansion, NOCREATE: noCreate });
     return this.#add(['BF.INSERT', key, ...words, 'ITEMS', ...items]);

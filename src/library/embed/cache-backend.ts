@@ -10,21 +10,19 @@ export interface Write {
   /** The options of CACHE.SET for its times. */
   readonly expiry: readonly string[];
   readonly tags: readonly string[];
-  /** How long the write may take if the key is missing. */
-  readonly leaseMs: number;
 }
 
-/** A write stores nothing if a later one has overtaken it, or if its key was removed meanwhile. */
-export type WriteOutcome = 'stored' | 'overtaken' | 'removed';
+/** `condition` has the options of CACHE.SET that can void the write. */
+export function storingWords({ key, text, expiry, tags }: Write, condition: readonly string[] = []): string[] {
+  return ['CACHE.SET', key, text, ...expiry, ...condition, ...(tags.length === 0 ? [] : ['TAGS', ...tags])];
+}
 
 /** The way to the server. adapters/guard.ts describes the members. */
 export interface Backend {
   readonly errors: number;
   readonly isAvailable: boolean;
   send(words: readonly string[]): Promise<unknown>;
-  sendOptional(words: readonly string[]): Promise<unknown>;
-  sendBehind(earlier: Promise<unknown>, words: readonly string[]): Promise<unknown>;
-  overwrite(write: Write, fallback: () => Promise<WriteOutcome>): Promise<WriteOutcome>;
+  overwrite(write: Write): Promise<boolean>;
   release(key: string, token: string): Promise<unknown>;
   delete(key: string): Promise<boolean>;
   invalidate(tags: readonly string[], isStale: boolean): Promise<unknown>;
@@ -39,9 +37,7 @@ export function directBackend(send: Send): Backend {
     errors: 0,
     isAvailable: true,
     send,
-    sendOptional: send,
-    sendBehind: (_earlier, words) => send(words),
-    overwrite: (_write, fallback) => fallback(),
+    overwrite: (write) => send(storingWords(write)).then(() => true),
     release: (key, token) => send(['CACHE.RELEASE', key, token]).catch(() => {}),
     delete: (key) => send(['UNLINK', key]).then(Boolean),
     invalidate: (tags, isStale) => send([isStale ? 'CACHE.STALE' : 'CACHE.INVALIDATE', ...tags]),
@@ -63,7 +59,7 @@ export function report(backend: Backend, error: unknown, options: CachedOptions)
 
 /** Returns whether the key is gone. */
 export function drop(backend: Backend, key: string): Promise<boolean> {
-  return backend.sendOptional(['UNLINK', key]).then(
+  return backend.send(['UNLINK', key]).then(
     () => true,
     () => false,
   );

@@ -11,8 +11,10 @@ export const replyOf = (error: unknown): string => /(?<=^|: )(ERR|(?!E)[A-Z]{3,}
 /** Whether the server has sent the error, and not the client. */
 export const isReply = (error: unknown): boolean => replyOf(error) !== '';
 
-/** Whether the user may not run the command at all, whatever its keys. */
-export const isForbidden = (error: unknown): boolean => /^NOPERM .* to run the /.test(replyOf(error));
+const UNAVAILABLE = /^(UNKNOWNOUTCOME|CLUSTERDOWN|TRYAGAIN|LOADING|MASTERDOWN|READONLY) /;
+
+/** Whether a server that is in service has declined the command, which has then changed nothing. */
+export const isRefusal = (error: unknown): boolean => isReply(error) && !UNAVAILABLE.test(replyOf(error));
 
 /** How the errors about a call's arguments begin. Any other `ERR` may come from a proxy, a failed shard or a test. */
 const MISTAKES = [

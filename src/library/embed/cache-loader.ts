@@ -18,7 +18,7 @@ import {
   NO_TAGS,
   type Serializer,
 } from './cache-options.js';
-import { type EntryReader, hasAll } from './cache-reads.js';
+import { leaseEntry } from './cache-reads.js';
 
 type Tags = readonly string[];
 
@@ -30,19 +30,19 @@ export interface Call<T> {
 
 const REMEMBERED_TAGS_MAX = 50_000;
 
+const hasAll = (own: Tags, tags: Tags): boolean => tags.every((tag) => own.includes(String(tag)));
+
 export class Loader {
   loads = 0;
   loadErrors = 0;
   readonly #backend: Backend;
-  readonly #reader: EntryReader;
   readonly #serializer: Serializer;
   /** By key, oldest first: the tags that its last load has added. The next lease gets them, which saves a load. */
   readonly #addedTags = new Map<string, Tags>();
   #rememberedTags = 0;
 
-  constructor(backend: Backend, reader: EntryReader, serializer: Serializer) {
+  constructor(backend: Backend, serializer: Serializer) {
     this.#backend = backend;
-    this.#reader = reader;
     this.#serializer = serializer;
   }
 
@@ -58,19 +58,24 @@ export class Loader {
   }
 
   #lease(key: string, options: CachedOptions, added: Tags): Promise<Entry<string>> {
-    return this.#reader.lease(key, leaseMsOf(options), [...(options.tags ?? NO_TAGS), ...added]);
+    return leaseEntry(this.#backend, key, leaseMsOf(options), [...(options.tags ?? NO_TAGS), ...added]);
   }
 
   /** The value's text, and the value as other callers will get it. Without a text, the value is returned as it is. */
-  serialize<T>(value: T, options: CachedOptions): [text: string | undefined, value: T] {
+  roundTrip<T>(value: T): [text: string | undefined, value: T] {
+    const text = value === undefined ? undefined : this.#serializer.stringify(value);
+    if (typeof text === 'string') return [text, this.#serializer.parse(text) as T];
+    if (text !== undefined) throw new TypeError("the serializer's stringify must return a string");
+    return [undefined, value];
+  }
+
+  #serialize<T>(value: T, options: CachedOptions): [text: string | undefined, value: T] {
     try {
-      const text = value === undefined ? undefined : this.#serializer.stringify(value);
-      if (typeof text === 'string') return [text, this.#serializer.parse(text) as T];
-      if (text !== undefined) throw new TypeError("the serializer's stringify must return a string");
+      return this.roundTrip(value);
     } catch (error) {
       report(this.#backend, error, options);
+      return [undefined, value];
     }
-    return [undefined, value];
   }
 
   /** The value is stored only if the entry has a token. A second load gets the tags that the first one has added. */
@@ -78,7 +83,7 @@ export class Loader {
     const [{ key, options }, [, staleText, token]] = [call, entry];
     const began = performance.now();
     const loaded = await this.#load(call, entry);
-    const [text, value] = this.serialize(loaded.value, options);
+    const [text, value] = this.#serialize(loaded.value, options);
     if (token === null) return value;
     let next: Entry<string> | undefined;
     try {

@@ -1,6 +1,8 @@
 /** The options of the cache's calls, and those that a loader returns with its value. */
+
 import { rememberLast } from '../../base/remember-last.js';
 import { tagList } from './cache-reads.js';
+import { checkOptionNames, type OptionNames } from './option-names.js';
 import { msOf, positiveMs, type Span } from './span.js';
 
 export interface EntryOptions {
@@ -47,6 +49,7 @@ export type Load<T> = () => T | WithOptions<T> | Promise<T | WithOptions<T>>;
  * 0 or less, the value is not stored.
  */
 export function withOptions<T>(value: T, options: EntryOptions): WithOptions<T> {
+  checkOptionNames(options, ENTRY_OPTIONS);
   return { [WITH_OPTIONS]: [value, options] };
 }
 
@@ -68,25 +71,23 @@ const staleMsOf = rememberLast(msOf);
 
 export const leaseMsOf = ({ lease = LEASE_MS }: CachedOptions): number => checkedLeaseMs(lease);
 
-export function checkOptions(options: CachedOptions): void {
-  // Other libraries take a time to live in this place.
-  if (typeof options !== 'object') throw new TypeError(`expected options such as { ttl }, but got ${String(options)}`);
+export const ENTRY_OPTIONS: OptionNames<EntryOptions> = { ttl: true, stale: true, tags: true };
+export const CACHED_OPTIONS: OptionNames<CachedOptions> = {
+  ...ENTRY_OPTIONS,
+  lease: true,
+  signal: true,
+  onError: true,
+};
+
+export function checkTimes(options: CachedOptions): void {
   const { ttl, stale = 0 } = options;
   if (staleMsOf(stale) !== 0 && ttl === undefined) throw new TypeError('stale needs a ttl');
   if (ttl !== undefined) ttlMsOf(ttl);
   leaseMsOf(options);
 }
 
-const OPTION_NAMES: readonly string[] = ['ttl', 'stale', 'tags', 'lease', 'signal', 'onError'];
-
-/** For `set`, where a Redis client's `{ EX: 60 }` would store the value for ever. */
-export function checkOptionNames(options: CachedOptions): void {
-  const unknown = Object.keys(options).find((name) => !OPTION_NAMES.includes(name));
-  if (unknown !== undefined) throw new TypeError(`expected options such as { ttl }, but got { ${unknown} }`);
-}
-
 function expiryWords(options: EntryOptions): string[] {
-  checkOptions(options);
+  checkTimes(options);
   const { ttl, stale = 0 } = options;
   if (ttl === undefined) return [];
   return ['PX', `${ttlMsOf(ttl)}`, ...(staleMsOf(stale) === 0 ? [] : ['STALE', `${staleMsOf(stale)}`])];

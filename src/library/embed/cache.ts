@@ -1,23 +1,27 @@
 /** The cache object (docs/guide/caching.md), over any function that sends a command. It needs no server in the process. */
+
 import { setTimeout as after } from 'node:timers/promises';
 import { type Entry, type LeaseRequest, LoadWaiter } from '../../base/leases.js';
 import { type Backend, drop, report, tellCaller, type Write } from './cache-backend.js';
+import { isRefusal } from './cache-errors.js';
 import { type CacheEvent, isTraced, traced } from './cache-events.js';
 import { Loader } from './cache-loader.js';
 import {
+  CACHED_OPTIONS,
   type CachedOptions,
-  checkOptionNames,
-  checkOptions,
+  checkTimes,
+  ENTRY_OPTIONS,
   type EntryOptions,
   type InvalidateOptions,
   type Load,
-  leaseMsOf,
   loadedOf,
   NO_TAGS,
   type Serializer,
 } from './cache-options.js';
-import { checkedKey, EntryReader, tagList } from './cache-reads.js';
+import { checkedKey, readEntry, type Sender, tagList } from './cache-reads.js';
 import { PendingWrites } from './cache-writes.js';
+import { checkOptionNames } from './option-names.js';
+import { defaultSerializer } from './serializers.js';
 
 /** Counts since the cache was made, and its present state. */
 export interface CacheStats {
@@ -62,23 +66,20 @@ export class Cache {
   readonly #backend: Backend;
   readonly #serializer: Serializer;
   readonly #local: LocalValues | undefined;
-  readonly #reader: EntryReader;
+  readonly #reader: Sender;
   readonly #loader: Loader;
   readonly #waiter = new LoadWaiter(after);
   readonly #writes = new PendingWrites();
   readonly #counts: Record<Outcome, number> = { local: 0, hit: 0, stale: 0, miss: 0 };
 
-  constructor(backend: Backend, serializer: Serializer = JSON, local?: LocalValues) {
+  constructor(backend: Backend, serializer: Serializer = defaultSerializer, local?: LocalValues) {
     if (typeof serializer?.stringify !== 'function' || typeof serializer.parse !== 'function')
       throw new TypeError('serializer must have the methods stringify and parse');
     this.#backend = backend;
     this.#serializer = serializer;
     this.#local = local;
-    this.#reader = new EntryReader(
-      (words) => (local ?? backend).send(words),
-      (words) => backend.sendOptional(words),
-    );
-    this.#loader = new Loader(backend, this.#reader, serializer);
+    this.#reader = local ?? backend;
+    this.#loader = new Loader(backend, serializer);
   }
 
   /**
@@ -90,21 +91,23 @@ export class Cache {
   }
 
   async #tracedCached<T>(key: string, options: CachedOptions, load: Load<T>): Promise<T> {
+    checkOptionNames(options, CACHED_OPTIONS);
     const event: CacheEvent = { operation: 'cached', key: checkedKey(key), tags: tagsOf(options) };
     return traced(event, () => this.#cached(key, { ...options, tags: event.tags }, load, event));
   }
 
   async #cached<T>(name: string, given: CachedOptions, load: Load<T>, event?: CacheEvent): Promise<T> {
+    checkOptionNames(given, CACHED_OPTIONS);
     const [key, tags] = [checkedKey(name), tagsOf(given)];
     const options = tags === (given.tags ?? NO_TAGS) ? given : { ...given, tags };
-    checkOptions(options);
+    checkTimes(options);
     options.signal?.throwIfAborted();
     const kept = this.#local?.get(key, tags);
     if (kept !== undefined) return this.#count('local', event, kept as T);
     if (this.#writes.has(key)) await this.#writes.endOf(key);
     let entry = UNLEASED;
     try {
-      entry = await this.#reader.read(key, tags);
+      entry = await readEntry(this.#reader, key, tags);
       if (entry[0] !== 'fresh' && entry[0] !== 'refreshing') entry = await this.#leaseOrWait(key, options, entry);
     } catch (error) {
       this.#tolerate(error, options);
@@ -117,8 +120,9 @@ export class Cache {
         this.#loader.run({ key, options, load }, entry).catch((error) => report(this.#backend, error, options));
       return this.#count(entry[0] === 'fresh' ? 'hit' : 'stale', event, value as T);
     }
-    // With a serializer, such a text is most likely the JSON of an earlier release of the program.
-    if (entry[0] === 'fresh' && this.#serializer !== JSON && !tags.includes(REPLACED_TAG))
+    const readsJson = this.#serializer === defaultSerializer || this.#serializer === JSON;
+    // With another serializer, such a text is most likely the JSON of an earlier release of the program.
+    if (entry[0] === 'fresh' && !readsJson && !tags.includes(REPLACED_TAG))
       return this.#cached(key, { ...options, tags: [...tags, REPLACED_TAG] }, load, event);
     if (entry[0] === 'loading') options.signal?.throwIfAborted();
     this.#count('miss', event, undefined);
@@ -127,71 +131,46 @@ export class Cache {
 
   /** Returns the key's value if it is fresh and has the tags. If the server is unavailable, there is none. */
   async get<T = unknown>(key: string, options: Pick<CachedOptions, 'tags'> = {}): Promise<T | undefined> {
+    checkOptionNames(options, { tags: true });
     const [name, tags] = [checkedKey(key), tagsOf(options)];
     const event: CacheEvent = { operation: 'get', key: name, tags };
     return traced(event, async () => {
       const kept = this.#local?.get(name, tags);
       if (kept !== undefined) return this.#count('local', event, kept as T);
       if (this.#writes.has(name)) await this.#writes.endOf(name);
-      const entry = await this.#reader.read(name, tags).catch((error) => this.#tolerate(error, {}));
+      const entry = await readEntry(this.#reader, name, tags).catch((error) => this.#tolerate(error, {}));
       const value = entry?.[0] === 'fresh' ? this.#parse(entry[1], {}) : undefined;
       return this.#count(value === undefined ? 'miss' : 'hit', event, value as T | undefined);
     });
   }
 
   /**
-   * Replaces the key's value, and ends a load that has begun. Returns false if another change overtakes it, or if it has
-   * only removed the old value. Rejects like `delete` if that removal fails.
+   * Replaces the key's value, and ends a load that has begun. Returns false if another change overtakes it. If the server
+   * or the serializer refuses the value, this rejects, and the old value stays. If the server is unavailable, this acts
+   * as `delete` does, and returns false.
    */
   async set(key: string, value: unknown, options: EntryOptions = {}): Promise<boolean> {
-    checkOptions(options);
-    checkOptionNames(options);
+    checkOptionNames(options, ENTRY_OPTIONS);
+    checkTimes(options);
     const loaded = loadedOf(value, options);
     const [name, tags] = [checkedKey(key), [...tagsOf(options), ...loaded.addedTags]];
     return traced({ operation: 'set', key: name, tags }, async () => {
-      const [text] = this.#loader.serialize(loaded.value, {});
+      const [text] = this.#loader.roundTrip(loaded.value);
       if (text === undefined || loaded.expiry === undefined) return this.#backend.delete(name).then(() => false);
-      return this.#overwrite({ key: name, text, expiry: loaded.expiry, tags, leaseMs: leaseMsOf(options) });
+      return this.#overwrite({ key: name, text, expiry: loaded.expiry, tags });
     });
   }
 
   async #overwrite(write: Write): Promise<boolean> {
     let deleted: Promise<boolean> | undefined;
-    const remove = (): Promise<boolean> => {
-      deleted ??= this.#backend.delete(write.key);
-      // Only the caller waits for it, not the reads of the key.
+    const written = this.#backend.overwrite(write).catch((error: unknown) => {
+      if (isRefusal(error) || !this.#backend.isTolerable(error)) throw error;
+      deleted = this.#backend.delete(write.key);
+      // Only the caller waits for the deletion, not the reads of the key.
       deleted.catch(() => {});
-      return deleted;
-    };
-    const written = this.#backend
-      .overwrite(write, async () => ((await this.#store(write, remove())) ? 'stored' : 'removed'))
-      .catch((error: unknown) => {
-        void remove();
-        this.#tolerate(error, {});
-      });
-    return (await this.#writes.add(write.key, written).finally(() => deleted)) === 'stored';
-  }
-
-  /**
-   * A client cannot take a write back, and a frozen node may run it much later. Under a lease it is void by then if the
-   * key has been set, deleted or invalidated meanwhile. For the same reason, a lost lease is not taken again.
-   * `#setUnderLease` in adapters/guard.ts says why a KeyvStore has its own form of these steps.
-   */
-  async #store({ key, text, expiry, tags, leaseMs }: Write, deleted: Promise<unknown>): Promise<boolean> {
-    let token: string | null = null;
-    try {
-      [, , token] = (await this.#backend.sendBehind(deleted, [
-        'CACHE.LEASE',
-        key,
-        `${leaseMs}`,
-        ...tags,
-      ])) as Entry<string>;
-      return token !== null && (await this.#backend.send(['CACHE.SET', key, text, ...expiry, 'LEASE', token])) !== null;
-    } catch (error) {
-      if (token !== null) await this.#backend.release(key, token);
-      this.#tolerate(error, {});
       return false;
-    }
+    });
+    return this.#writes.add(write.key, written).finally(() => deleted);
   }
 
   /** Deletes a key, like an invalidation. Returns whether it had a value, or was being loaded. */
@@ -203,6 +182,7 @@ export class Cache {
   /** Deletes all keys that have one of the tags, at once. A load that has begun is not stored. */
   async invalidate(tags: string | readonly string[], options: InvalidateOptions = {}): Promise<void> {
     if (typeof options === 'string') throw new TypeError('expected several tags in an array');
+    checkOptionNames(options, { stale: true });
     const [names, { stale = false }] = [tagList(tags), options];
     if (names.length === 0) return;
     await traced({ operation: 'invalidate', key: undefined, tags: names }, async () => {
@@ -228,16 +208,13 @@ export class Cache {
     const { tags = NO_TAGS, signal } = options;
     const request: LeaseRequest<string> = {
       id: key,
-      read: () => this.#reader.read(key, tags),
+      read: () => readEntry(this.#reader, key, tags),
       lease: () => this.#loader.lease(key, options),
-      leaseEnd: () => this.#backend.sendOptional(['PEXPIRETIME', key]).catch(() => undefined),
+      leaseEnd: () => this.#backend.send(['PEXPIRETIME', key]),
     };
     const entry = read[0] === 'loading' ? read : await request.lease();
     if (entry[0] !== 'loading' || signal?.aborted) return entry;
-    let onAbort = (): void => {};
-    const aborted = new Promise<void>((resolve) => {
-      onAbort = resolve;
-    });
+    const { promise: aborted, resolve: onAbort } = Promise.withResolvers<unknown>();
     signal?.addEventListener('abort', onAbort);
     try {
       return await this.#waiter.wait(request, aborted, LOADS_AWAITED);

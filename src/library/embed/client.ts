@@ -1,4 +1,5 @@
 /** The client of an embedded server. This file has its transactions, locks and cached loads; it inherits the methods of single commands. */
+
 import type { Reply } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
 import { Cache } from './cache.js';
@@ -8,6 +9,7 @@ import type { Caller } from './connection.js';
 import { KeyMethods } from './key-methods.js';
 import { Lock, type LockOptions } from './lock.js';
 import { createMulti, type Multi, WatchError } from './multi.js';
+import { checkOptionNames } from './option-names.js';
 import { type Key, type Keys, keyWords } from './words.js';
 
 export interface ClientOptions {
@@ -38,7 +40,7 @@ export class Client extends KeyMethods {
     this.#transport = transport;
   }
 
-  /** The key's value, as JSON, or else that of `load`, which only one caller runs. See docs/guide/caching.md. */
+  /** The key's value, or else that of `load`, which only one caller runs. See docs/guide/caching.md. */
   cached<T>(key: string, options: CachedOptions, load: Load<T>): Promise<T> {
     return this.#cache.cached(key, options, load);
   }
@@ -63,6 +65,7 @@ export class Client extends KeyMethods {
    * changed by then, nothing is written and `work` is called again. Returns the result of its last call.
    */
   async transaction<T>(keys: Keys, work: (tx: Client) => T | Promise<T>, options: TransactionOptions = {}): Promise<T> {
+    checkOptionNames(options, { attempts: true });
     const watched = keyWords(keys);
     // WATCH belongs to a connection, and concurrent transactions must not share theirs.
     const tx = new Client(await this.#transport.fork());

@@ -1,6 +1,8 @@
 /** The base class of the embedded client: runs any command. Each subclass adds the methods of one data type. */
+
 import type { Reply } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
+import { checkOptionNames } from './option-names.js';
 import type { MatchOptions, WaitOptions } from './words.js';
 
 /** See transport.ts. */
@@ -36,7 +38,11 @@ export class Connection implements AsyncDisposable {
   }
 
   /** Runs a command that may wait for keys, such as BLMOVEM, without delaying other calls. See `WaitOptions`. */
-  callBlocking<T extends Reply = Reply>(words: readonly Word[], options: BlockingOptions = {}): Promise<T | null> {
+  async callBlocking<T extends Reply = Reply>(
+    words: readonly Word[],
+    options: BlockingOptions = {},
+  ): Promise<T | null> {
+    checkOptionNames(options, { bytes: true, signal: true });
     return this.#client.wait(words, options.bytes === true, options.signal) as Promise<T | null>;
   }
 
@@ -76,9 +82,11 @@ export class Connection implements AsyncDisposable {
   /** Yields each reply of a scan. The cursor goes after `head`. */
   protected async *scanPages(
     head: readonly Word[],
-    { match, count }: MatchOptions,
+    options: MatchOptions,
     tail: readonly Word[] = [],
   ): AsyncGenerator<string[], void, undefined> {
+    checkOptionNames(options, { match: true, count: true });
+    const { match, count } = options;
     const words = [...tail];
     if (match !== undefined) words.push('MATCH', match);
     if (count !== undefined) words.push('COUNT', count);

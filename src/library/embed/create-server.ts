@@ -13,6 +13,7 @@ import { ServerTime } from './clock.js';
 import type { Clock, Faults, Snapshot } from './controls.js';
 import { faultsOf } from './faults.js';
 import { KeepAlive } from './keep-alive.js';
+import { checkOptionNames } from './option-names.js';
 import { MemorySnapshot } from './snapshot.js';
 import type { StartedNode } from './start-node.js';
 import { testChanges } from './test-changes.js';
@@ -59,10 +60,7 @@ export interface EmbeddedServer extends AsyncDisposable {
   restore(snapshot: Snapshot): Promise<void>;
   /** Reloads certificates and keys, as SIGHUP does. If they are unusable, throws and keeps the old ones. */
   reloadTls(): void;
-  /**
-   * Finishes the requests received, saves the data if save points are set, and stops. A failed save only emits a
-   * warning (`process.on('warning')`); to handle the error, call `SAVE` first.
-   */
+  /** Finishes the requests received, saves the data if save points are set, and stops. Rejects if that save fails. */
   close(): Promise<void>;
 }
 
@@ -209,6 +207,7 @@ export class Embedded implements EmbeddedServer {
   readonly #onBusy = (isBusy: boolean): void => this.#alive.need(isBusy);
 
   client(options: ClientOptions = {}): Client {
+    checkOptionNames(options, { database: true, name: true });
     return new Client(new Transport(this.parts, this.#node.multi, { ...options, onBusy: this.#onBusy }));
   }
 
@@ -233,7 +232,7 @@ export class Embedded implements EmbeddedServer {
 
   async restore(snapshot: Snapshot): Promise<void> {
     if (!(snapshot instanceof MemorySnapshot)) throw new TypeError('restore takes what snapshot has resolved to');
-    await this.#withOwnClient((client) => snapshot.restore(client));
+    await this.#withOwnClient((client) => this.parts.saves.replacing(() => snapshot.restore(client)));
     testChanges.restores++;
   }
 
@@ -250,7 +249,7 @@ export class Embedded implements EmbeddedServer {
     this.#alive.need(true);
     const problem = await this.#node.stop();
     this.ended();
-    if (problem !== undefined) process.emitWarning(`the data was not saved: ${problem}`, 'RingshardWarning');
+    if (problem !== undefined) throw new Error(`the data was not saved: ${problem}`);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,6 +1,8 @@
 /** `server.faults`: checks the arguments, within the program's sandbox. Next: lifecycle/faults/faults.ts. */
+
 import type { Faults } from './controls.js';
 import { despiteFakeTicks } from './fake-ticks.js';
+import { checkOptionNames } from './option-names.js';
 import { msOf } from './span.js';
 import type { StartedNode } from './start-node.js';
 
@@ -16,7 +18,9 @@ export function faultsOf({ server, faults }: StartedNode, rethrow: (error: unkno
     up: () => setDown(false),
     dropConnections: () => open().dropConnections(),
     delay: (span) => open().delay(msOf(span)),
-    failNext: (error = 'ERR simulated failure', { command, times = 1 } = {}) => {
+    failNext: (error = 'ERR simulated failure', options = {}) => {
+      checkOptionNames(options, { command: true, times: true });
+      const { command, times = 1 } = options;
       if (typeof error !== 'string' || !/^[^\r\n]+$/.test(error))
         throw new TypeError("the error must be one line of text, such as 'LOADING not yet'");
       if (!(times >= 1 && Math.floor(times) === times))

@@ -1,5 +1,7 @@
 /** The embedded client's methods for consumer groups. Times in results are milliseconds. */
+
 import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
+import { checkOptionNames, type OptionNames } from './option-names.js';
 import { msOf, type Span } from './span.js';
 import {
   type EntryRange,
@@ -57,6 +59,21 @@ export interface ConsumerInfo {
   readonly inactive: number;
 }
 
+const GROUP_READ_OPTIONS: OptionNames<GroupReadOptions> = {
+  count: true,
+  block: true,
+  signal: true,
+  noAck: true,
+  claim: true,
+};
+const PENDING_OPTIONS: OptionNames<PendingOptions> = {
+  min: true,
+  max: true,
+  count: true,
+  consumer: true,
+  minIdle: true,
+};
+
 export class GroupMethods extends StreamMethods {
   /** Creates a group that reads the entries after `id`, and the stream if needed. Returns false if the group exists. */
   async xgroupCreate(key: Key, group: Key, id = '$'): Promise<boolean> {
@@ -84,6 +101,7 @@ export class GroupMethods extends StreamMethods {
 
   /** `{ jobs: '>' }` reads new entries. An ID instead reads the consumer's pending entries after it. */
   async xreadGroup(group: Key, consumer: Key, streams: Pairs, options: GroupReadOptions = {}): Promise<ReadEntry[]> {
+    checkOptionNames(options, GROUP_READ_OPTIONS);
     const { noAck, claim } = options;
     const words = optionWords({ NOACK: noAck, CLAIM: claim === undefined ? undefined : msOf(claim) });
     return this.readStreams(['XREADGROUP', 'GROUP', group, consumer, ...words], streams, options);
@@ -95,6 +113,7 @@ export class GroupMethods extends StreamMethods {
   }
 
   async xpending(key: Key, group: Key, options: PendingOptions = {}): Promise<PendingEntry[]> {
+    checkOptionNames(options, PENDING_OPTIONS);
     const { min = '-', max = '+', count = Number.MAX_SAFE_INTEGER, consumer: owner, minIdle = 0 } = options;
     const words = ['IDLE', msOf(minIdle), min, max, count, ...(owner === undefined ? [] : [owner])];
     const entries = await this.call<[string, string, number, number][]>('XPENDING', key, group, ...words);

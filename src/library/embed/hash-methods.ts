@@ -1,6 +1,8 @@
 /** The embedded client's methods for hashes and field expiry. */
+
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
 import { Connection } from './connection.js';
+import { checkOptionNames, type OptionNames } from './option-names.js';
 import { msOf, type Span } from './span.js';
 import {
   type ExpiryOptions,
@@ -29,6 +31,15 @@ export interface FieldExpireOptions {
 }
 
 const CONDITIONS = { new: 'NX', existing: 'XX', later: 'GT', earlier: 'LT' } as const;
+
+const HASH_SET_OPTIONS: OptionNames<HashSetOptions> = {
+  ttl: true,
+  expiresAt: true,
+  keepTtl: true,
+  onlyIf: ['new', 'existing'],
+};
+const HASH_GET_OPTIONS: OptionNames<HashGetOptions> = { ttl: true, expiresAt: true, persist: true };
+const EXPIRE_OPTIONS: OptionNames<FieldExpireOptions> = { onlyIf: ['new', 'existing', 'later', 'earlier'] };
 
 export class HashMethods extends Connection {
   hget(key: Key, field: Key): Promise<string | null> {
@@ -59,6 +70,7 @@ export class HashMethods extends Connection {
 
   /** Reads fields and changes their expiry. */
   async hgetEx(key: Key, fields: readonly Key[], options: HashGetOptions): Promise<(string | null)[]> {
+    checkOptionNames(options, HASH_GET_OPTIONS);
     const persist = options.persist === true ? ['PERSIST'] : [];
     return this.callWords(['HGETEX', key, ...expiryWords(options), ...persist, ...fieldWords(fields)]);
   }
@@ -70,6 +82,7 @@ export class HashMethods extends Connection {
 
   /** Sets fields and their expiry. Returns false, and sets none, if `onlyIf` was not met. */
   async hsetEx(key: Key, values: Pairs, options: HashSetOptions): Promise<boolean> {
+    checkOptionNames(options, HASH_SET_OPTIONS);
     const words = expiryWords(options);
     if (options.onlyIf !== undefined) words.push(options.onlyIf === 'new' ? 'FNX' : 'FXX');
     const pairs = pairWords(values);
@@ -123,7 +136,9 @@ export class HashMethods extends Connection {
     return this.#expire(['HPEXPIREAT', key, at.getTime()], fields, options);
   }
 
-  async #expire(head: readonly Word[], fields: readonly Key[], { onlyIf }: FieldExpireOptions): Promise<boolean[]> {
+  async #expire(head: readonly Word[], fields: readonly Key[], options: FieldExpireOptions): Promise<boolean[]> {
+    checkOptionNames(options, EXPIRE_OPTIONS);
+    const { onlyIf } = options;
     const condition = onlyIf === undefined ? [] : [CONDITIONS[onlyIf]];
     return (await this.callWords<number[]>([...head, ...condition, ...fieldWords(fields)])).map((code) => code > 0);
   }

@@ -1,5 +1,7 @@
 /** The embedded client's methods for JSON documents. A path is a JSONPath, so it begins with `$`. */
+
 import { BloomMethods } from './bloom-methods.js';
+import { checkOptionNames, type OptionNames } from './option-names.js';
 import { type Key, optionWords } from './words.js';
 
 /** What `JSON.stringify` keeps. */
@@ -12,9 +14,13 @@ export interface JsonSetOptions {
   readonly onlyIf?: 'new' | 'existing';
 }
 
+const JSON_SET_OPTIONS: OptionNames<JsonSetOptions> = { path: true, onlyIf: ['new', 'existing'] };
+
 export class JsonMethods extends BloomMethods {
   /** Returns false if nothing was set. The key keeps its expiry. */
-  async jsonSet(key: Key, value: Json, { path = '$', onlyIf }: JsonSetOptions = {}): Promise<boolean> {
+  async jsonSet(key: Key, value: Json, options: JsonSetOptions = {}): Promise<boolean> {
+    checkOptionNames(options, JSON_SET_OPTIONS);
+    const { path = '$', onlyIf } = options;
     const condition = optionWords({ NX: onlyIf === 'new', XX: onlyIf === 'existing' });
     return (await this.callWords(['JSON.SET', key, path, JSON.stringify(value), ...condition])) !== null;
   }

@@ -9,6 +9,7 @@ import { isTest } from './test-runner.js';
 /** The close functions of all open servers. */
 const open = new Set<() => Promise<void>>();
 
+/** A failed save is an unhandled rejection, so the process does not end with exit code 0. */
 function closeAll(): void {
   for (const close of open) void close();
 }

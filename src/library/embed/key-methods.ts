@@ -1,7 +1,9 @@
 /** The embedded client's methods for strings, keys and scripts. */
+
 import type { Reply } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
 import { JsonMethods } from './json-methods.js';
+import { checkOptionNames, type OptionNames } from './option-names.js';
 import { msOf, type Span } from './span.js';
 import {
   countedKeys,
@@ -25,6 +27,9 @@ export interface ScanOptions extends MatchOptions {
   readonly type?: string;
 }
 
+const SET_OPTIONS: OptionNames<SetOptions> = { ttl: true, expiresAt: true, keepTtl: true, onlyIf: ['new', 'existing'] };
+const SCAN_OPTIONS: OptionNames<ScanOptions> = { match: true, count: true, type: true };
+
 export class KeyMethods extends JsonMethods {
   get(key: Key): Promise<string | null> {
     return this.call('GET', key);
@@ -40,7 +45,7 @@ export class KeyMethods extends JsonMethods {
   }
 
   /** Sets a value and returns the old one. */
-  getSet(key: Key, value: Value, options: SetOptions = {}): Promise<string | null> {
+  async getSet(key: Key, value: Value, options: SetOptions = {}): Promise<string | null> {
     return this.call('SET', key, value, ...wordsOf(options), 'GET');
   }
 
@@ -143,8 +148,9 @@ export class KeyMethods extends JsonMethods {
 
   /** Iterates over the keys. A key that exists throughout the iteration is yielded at least once. */
   async *scan(options: ScanOptions = {}): AsyncGenerator<string, void, undefined> {
-    const type = options.type === undefined ? [] : ['TYPE', options.type];
-    for await (const page of this.scanPages(['SCAN'], options, type)) yield* page;
+    checkOptionNames(options, SCAN_OPTIONS);
+    const { type, ...matching } = options;
+    for await (const page of this.scanPages(['SCAN'], matching, type === undefined ? [] : ['TYPE', type])) yield* page;
   }
 
   dbSize(): Promise<number> {
@@ -180,6 +186,7 @@ export class KeyMethods extends JsonMethods {
 }
 
 function wordsOf(options: SetOptions): Word[] {
+  checkOptionNames(options, SET_OPTIONS);
   const words = expiryWords(options);
   if (options.onlyIf !== undefined) words.push(options.onlyIf === 'new' ? 'NX' : 'XX');
   return words;

@@ -1,4 +1,5 @@
 /** The embedded client's methods for lists. */
+import { checkOptionNames, type OptionNames } from './option-names.js';
 import { SetMethods } from './set-methods.js';
 import {
   countedKeys,
@@ -20,6 +21,8 @@ export interface PositionOptions {
   /** The most matches to return; 0 for all. The default is 1. */
   readonly count?: number;
 }
+
+const POSITION_OPTIONS: OptionNames<PositionOptions> = { rank: true, count: true };
 
 export class ListMethods extends SetMethods {
   /** Returns the new length, as does `rpush`. The last element becomes the head. */
@@ -67,7 +70,9 @@ export class ListMethods extends SetMethods {
   }
 
   /** The indexes of an element. */
-  lpos(key: Key, element: Value, { rank, count = 1 }: PositionOptions = {}): Promise<number[]> {
+  async lpos(key: Key, element: Value, options: PositionOptions = {}): Promise<number[]> {
+    checkOptionNames(options, POSITION_OPTIONS);
+    const { rank, count = 1 } = options;
     return this.call('LPOS', key, element, ...optionWords({ RANK: rank, COUNT: count }));
   }
 
@@ -91,11 +96,11 @@ export class ListMethods extends SetMethods {
   }
 
   async blpop(keys: Keys, options: WaitOptions = {}): Promise<[key: string, element: string] | null> {
-    return this.callBlocking(['BLPOP', ...keyWords(keys), timeoutSeconds(options)], options);
+    return this.callBlocking(['BLPOP', ...keyWords(keys), timeoutSeconds(options)], { signal: options.signal });
   }
 
   async brpop(keys: Keys, options: WaitOptions = {}): Promise<[key: string, element: string] | null> {
-    return this.callBlocking(['BRPOP', ...keyWords(keys), timeoutSeconds(options)], options);
+    return this.callBlocking(['BRPOP', ...keyWords(keys), timeoutSeconds(options)], { signal: options.signal });
   }
 
   async blmpop(
@@ -104,10 +109,12 @@ export class ListMethods extends SetMethods {
     count = 1,
     options: WaitOptions = {},
   ): Promise<[key: string, elements: string[]] | null> {
-    return this.callBlocking(['BLMPOP', timeoutSeconds(options), ...countedKeys(keys), end, 'COUNT', count], options);
+    return this.callBlocking(['BLMPOP', timeoutSeconds(options), ...countedKeys(keys), end, 'COUNT', count], {
+      signal: options.signal,
+    });
   }
 
   async blmove(key: Key, to: Key, fromEnd: ListEnd, toEnd: ListEnd, options: WaitOptions = {}): Promise<string | null> {
-    return this.callBlocking(['BLMOVE', key, to, fromEnd, toEnd, timeoutSeconds(options)], options);
+    return this.callBlocking(['BLMOVE', key, to, fromEnd, toEnd, timeoutSeconds(options)], { signal: options.signal });
   }
 }

@@ -1,12 +1,16 @@
 /**
  * A lock with a lease and a fencing token (docs/guide/locks.md). It is one hash: `owner` expires with the lease, and
  * `token` is never deleted. Each step is a script over that key, so it also works in the leaderless database.
+ *
+ * A token is at least the server's time in microseconds, so tokens go on rising after the hash has been lost.
  */
+
 import { randomUUID } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
 import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { KeyMethods } from './key-methods.js';
+import { checkOptionNames } from './option-names.js';
 import { msOf, type Span } from './span.js';
 import type { Key, Value } from './words.js';
 
@@ -19,14 +23,16 @@ if held[1] ~= ARGV[1] or held[2] ~= ARGV[2] then return 0 end`;
  * none shortens a lease, so a copy that arrives late does no harm.
  */
 export const LOCK_SCRIPTS: Readonly<Record<'acquire' | 'renew' | 'release', string>> = {
-  /** Arguments: owner, lease in ms. Returns the token, or 0 if another owner has the lock. */
+  /** Arguments: owner, lease in ms, and optionally a token to exceed. Returns the token, or 0 if another owner has the lock. */
   acquire: `local owner = redis.call('HGET', KEYS[1], 'owner')
 if owner == ARGV[1] then
   redis.call('HPEXPIRE', KEYS[1], ARGV[2], 'GT', 'FIELDS', 1, 'owner')
   return tonumber(redis.call('HGET', KEYS[1], 'token'))
 end
 if owner then return 0 end
-local token = redis.call('HINCRBY', KEYS[1], 'token', 1)
+local time, last = redis.call('TIME'), tonumber(redis.call('HGET', KEYS[1], 'token') or 0)
+local token = math.max(time[1] * 1000000 + time[2], last + 1, tonumber(ARGV[3] or 0) + 1)
+redis.call('HSET', KEYS[1], 'token', string.format('%.0f', token))
 redis.call('HSETEX', KEYS[1], 'PX', ARGV[2], 'FIELDS', 1, 'owner', ARGV[1])
 return token`,
   /** Arguments: owner, token, lease in ms. Returns 1, or 0 if the lock is lost. */
@@ -57,6 +63,9 @@ const ATTEMPTS = 3;
 const PAUSE_FIRST_MS = 4;
 const PAUSE_MAX_MS = 100;
 
+/** The greatest token of any lock in this thread. The server's time is no bound while a test freezes or resets its clock. */
+let greatestToken = 0;
+
 export class Lock implements AsyncDisposable {
   /** Greater than the token of every earlier holder. The protected resource should refuse a lower one than it has seen. */
   readonly token: number;
@@ -78,7 +87,9 @@ export class Lock implements AsyncDisposable {
   }
 
   /** See `Client.lock`. */
-  static async acquire(client: Evaluator, key: Key, { lease, wait = 0, signal }: LockOptions): Promise<Lock | null> {
+  static async acquire(client: Evaluator, key: Key, options: LockOptions): Promise<Lock | null> {
+    checkOptionNames(options, { lease: true, wait: true, signal: true });
+    const { lease, wait = 0, signal } = options;
     const leaseMs = leaseMsOf(lease);
     const deadline = performance.now() + msOf(wait);
     const owner = randomUUID();
@@ -86,7 +97,8 @@ export class Lock implements AsyncDisposable {
       signal?.throwIfAborted();
       const sentAt = performance.now();
       try {
-        const token = await runStep(client, LOCK_SCRIPTS.acquire, key, [owner, leaseMs]);
+        const token = await runStep(client, LOCK_SCRIPTS.acquire, key, [owner, leaseMs, greatestToken]);
+        greatestToken = Math.max(greatestToken, token);
         if (token !== 0) return new Lock(client, key, owner, token, leaseMs, sentAt);
         if (performance.now() >= deadline) return null;
       } catch (error) {

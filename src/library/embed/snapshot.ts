@@ -1,5 +1,5 @@
 /** Copies and replaces an embedded server's data through ordinary commands, so that it works alike in every mode. */
-import { type CacheEntry, lacksCommand, olderEntry } from '../../acceptor/clients/in-process/cache-entry.js';
+import { type CacheEntry, lacksCommand } from '../../acceptor/clients/in-process/cache-entry.js';
 import type { InProcessClient } from '../../acceptor/clients/in-process/client.js';
 import type { Reply } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
@@ -91,17 +91,14 @@ async function copyOfEntry(client: InProcessClient, key: Buffer, ttl: number | b
   return ttl === -1 ? [request] : [request, ['PEXPIRE', key, ttl]];
 }
 
-/** Undefined where strings have no attributes. At feature level 8 a stale value can't be set, so it counts as missing. */
+/** Undefined in the leaderless database, whose strings have no attributes. */
 async function entryOf(client: InProcessClient, key: Buffer): Promise<CacheEntry | null | undefined> {
-  const ask = (command: string) =>
-    client.call([command, key], true).catch((error) => {
-      if (!lacksCommand(error)) throw error;
-    });
-  const entry = await ask('CACHE.ENTRY');
-  if (entry !== undefined) return entry as CacheEntry | null;
-  const [got, tags] = await Promise.all([ask('CACHE.GET'), ask('CACHE.TAGS')]);
-  if (!Array.isArray(got)) return undefined;
-  return got[0] === 'fresh' ? olderEntry(got, tags as Reply) : null;
+  try {
+    return (await client.call(['CACHE.ENTRY', key], true)) as CacheEntry | null;
+  } catch (error) {
+    if (!lacksCommand(error)) throw error;
+    return undefined;
+  }
 }
 
 async function copyOfFields(client: InProcessClient, key: Buffer): Promise<Request[]> {

@@ -1,6 +1,8 @@
 /** The embedded client's methods for sorted sets. Scores are numbers, and may be infinite. */
+
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
 import { ListMethods } from './list-methods.js';
+import { checkOptionNames, type OptionNames } from './option-names.js';
 import {
   countedKeys,
   type Key,
@@ -45,9 +47,20 @@ export interface CombineOptions {
 
 const CONDITIONS = { new: 'NX', existing: 'XX', higher: 'GT', lower: 'LT' } as const;
 
+const SCORE_OPTIONS: OptionNames<ScoreOptions> = { onlyIf: ['new', 'existing'], onlyTo: ['higher', 'lower'] };
+const RANGE_OPTIONS: OptionNames<RangeOptions> = {
+  by: ['rank', 'score', 'lex'],
+  reverse: true,
+  offset: true,
+  count: true,
+};
+const COMBINE_OPTIONS: OptionNames<CombineOptions> = { weights: true, aggregate: ['sum', 'min', 'max', 'count'] };
+
 export class SortedSetMethods extends ListMethods {
   /** Returns the number of new members. */
-  async zadd(key: Key, scores: Scores, { onlyIf, onlyTo }: ScoreOptions = {}): Promise<number> {
+  async zadd(key: Key, scores: Scores, options: ScoreOptions = {}): Promise<number> {
+    checkOptionNames(options, SCORE_OPTIONS);
+    const { onlyIf, onlyTo } = options;
     const conditions = [onlyIf, onlyTo].flatMap((name) => (name === undefined ? [] : [CONDITIONS[name]]));
     return this.callWords([
       'ZADD',
@@ -67,7 +80,9 @@ export class SortedSetMethods extends ListMethods {
     return this.callWords(['ZREM', key, ...members]);
   }
 
-  zremRange(key: Key, start: Bound, stop: Bound, { by = 'rank' }: Pick<RangeOptions, 'by'> = {}): Promise<number> {
+  async zremRange(key: Key, start: Bound, stop: Bound, options: Pick<RangeOptions, 'by'> = {}): Promise<number> {
+    checkOptionNames(options, { by: RANGE_OPTIONS.by });
+    const { by = 'rank' } = options;
     return this.call(`ZREMRANGEBY${by}`, key, start, stop);
   }
 
@@ -98,20 +113,20 @@ export class SortedSetMethods extends ListMethods {
     return this.call('ZREVRANK', key, member);
   }
 
-  zrange(key: Key, start: Bound = 0, stop: Bound = -1, options: RangeOptions = {}): Promise<string[]> {
+  async zrange(key: Key, start: Bound = 0, stop: Bound = -1, options: RangeOptions = {}): Promise<string[]> {
     return this.call('ZRANGE', key, start, stop, ...rangeWords(options));
   }
 
-  zrangeWithScores(key: Key, start: Bound = 0, stop: Bound = -1, options: RangeOptions = {}): Promise<Scored[]> {
+  async zrangeWithScores(key: Key, start: Bound = 0, stop: Bound = -1, options: RangeOptions = {}): Promise<Scored[]> {
     return this.call('ZRANGE', key, start, stop, ...rangeWords(options), 'WITHSCORES');
   }
 
-  zrangeBytes(key: Key, start: Bound = 0, stop: Bound = -1, options: RangeOptions = {}): Promise<Buffer[]> {
+  async zrangeBytes(key: Key, start: Bound = 0, stop: Bound = -1, options: RangeOptions = {}): Promise<Buffer[]> {
     return this.callBytes('ZRANGE', key, start, stop, ...rangeWords(options));
   }
 
   /** Like all `Store` methods, replaces `to` with the result, and returns its size. */
-  zrangeStore(to: Key, key: Key, start: Bound, stop: Bound, options: RangeOptions = {}): Promise<number> {
+  async zrangeStore(to: Key, key: Key, start: Bound, stop: Bound, options: RangeOptions = {}): Promise<number> {
     return this.call('ZRANGESTORE', to, key, start, stop, ...rangeWords(options));
   }
 
@@ -134,11 +149,11 @@ export class SortedSetMethods extends ListMethods {
   }
 
   async bzpopMin(keys: Keys, options: WaitOptions = {}): Promise<[key: string, member: string, score: number] | null> {
-    return this.callBlocking(['BZPOPMIN', ...keyWords(keys), timeoutSeconds(options)], options);
+    return this.callBlocking(['BZPOPMIN', ...keyWords(keys), timeoutSeconds(options)], { signal: options.signal });
   }
 
   async bzpopMax(keys: Keys, options: WaitOptions = {}): Promise<[key: string, member: string, score: number] | null> {
-    return this.callBlocking(['BZPOPMAX', ...keyWords(keys), timeoutSeconds(options)], options);
+    return this.callBlocking(['BZPOPMAX', ...keyWords(keys), timeoutSeconds(options)], { signal: options.signal });
   }
 
   async bzmpop(
@@ -147,22 +162,24 @@ export class SortedSetMethods extends ListMethods {
     count = 1,
     options: WaitOptions = {},
   ): Promise<[key: string, members: Scored[]] | null> {
-    return this.callBlocking(['BZMPOP', timeoutSeconds(options), ...countedKeys(keys), end, 'COUNT', count], options);
+    return this.callBlocking(['BZMPOP', timeoutSeconds(options), ...countedKeys(keys), end, 'COUNT', count], {
+      signal: options.signal,
+    });
   }
 
-  zunion(keys: Keys, options: CombineOptions = {}): Promise<Scored[]> {
+  async zunion(keys: Keys, options: CombineOptions = {}): Promise<Scored[]> {
     return this.callWords(['ZUNION', ...combineWords(keys, options), 'WITHSCORES']);
   }
 
-  zunionStore(to: Key, keys: Keys, options: CombineOptions = {}): Promise<number> {
+  async zunionStore(to: Key, keys: Keys, options: CombineOptions = {}): Promise<number> {
     return this.callWords(['ZUNIONSTORE', to, ...combineWords(keys, options)]);
   }
 
-  zinter(keys: Keys, options: CombineOptions = {}): Promise<Scored[]> {
+  async zinter(keys: Keys, options: CombineOptions = {}): Promise<Scored[]> {
     return this.callWords(['ZINTER', ...combineWords(keys, options), 'WITHSCORES']);
   }
 
-  zinterStore(to: Key, keys: Keys, options: CombineOptions = {}): Promise<number> {
+  async zinterStore(to: Key, keys: Keys, options: CombineOptions = {}): Promise<number> {
     return this.callWords(['ZINTERSTORE', to, ...combineWords(keys, options)]);
   }
 
@@ -183,12 +200,16 @@ export class SortedSetMethods extends ListMethods {
   }
 }
 
-function rangeWords({ by = 'rank', reverse, offset, count }: RangeOptions): Word[] {
+function rangeWords(options: RangeOptions): Word[] {
+  checkOptionNames(options, RANGE_OPTIONS);
+  const { by = 'rank', reverse, offset, count } = options;
   const limit = (offset ?? count) === undefined ? [] : ['LIMIT', offset ?? 0, count ?? -1];
   return [...optionWords({ [`BY${by}`]: by !== 'rank', REV: reverse }), ...limit];
 }
 
-function combineWords(keys: Keys, { weights, aggregate }: CombineOptions): Word[] {
+function combineWords(keys: Keys, options: CombineOptions): Word[] {
+  checkOptionNames(options, COMBINE_OPTIONS);
+  const { weights, aggregate } = options;
   const factors = weights === undefined ? [] : ['WEIGHTS', ...weights];
   return [...countedKeys(keys), ...factors, ...optionWords({ AGGREGATE: aggregate })];
 }

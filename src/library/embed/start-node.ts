@@ -5,6 +5,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { Logger } from '../../base/logger/index.js';
+import { nodeComplaint } from '../../base/system/node-version.js';
 import { type Command, commandByName } from '../../config/commands/table.js';
 import {
   ANY,
@@ -51,7 +52,9 @@ export const DEFAULTS = {
 } satisfies Partial<Config>;
 
 export async function startNode(given: ConfigOptions, { hasNoPort, onLog, onEnd }: StartOptions): Promise<StartedNode> {
-  const { config } = configOf(given, thisMachine(), { ...DEFAULTS, upstashToken: randomUUID() });
+  const complaint = nodeComplaint(process.versions);
+  if (complaint !== undefined) throw new Error(complaint);
+  const { config, chosen } = configOf(given, thisMachine(), { ...DEFAULTS, upstashToken: randomUUID() });
   const isLogged = onLog !== undefined || given.loglevel !== undefined || given.logfile !== undefined;
   const log = new Logger({
     level: isLogged ? config.loglevel : 'nothing',
@@ -63,7 +66,7 @@ export async function startNode(given: ConfigOptions, { hasNoPort, onLog, onEnd 
     // Do not load a dump file that merely happens to be in the host program's working directory.
     const isFresh = given.dir === undefined && given.dbfilename === undefined && given.save === undefined;
     const node = await despiteFakeTicks(
-      Node.start({ config: new LiveConfig(config), log, isFresh, hasNoPort, deferral: DEFERRAL, onEnd }),
+      Node.start({ config: new LiveConfig(config, { chosen }), log, isFresh, hasNoPort, deferral: DEFERRAL, onEnd }),
     );
     const { server } = node;
     const { current } = server.parts.config;

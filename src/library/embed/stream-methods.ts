@@ -1,5 +1,7 @@
 /** The embedded client's methods for the entries of streams. */
+
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
+import { checkOptionNames, type OptionNames } from './option-names.js';
 import { SortedSetMethods } from './sorted-set-methods.js';
 import type { Span } from './span.js';
 import { type Key, optionWords, type Pairs, pairsOf, pairWords, timeoutMs } from './words.js';
@@ -45,9 +47,15 @@ export interface ReadOptions {
 
 export type EntryReply<T = string> = [id: T, strings: T[] | null];
 
+const TRIM_OPTIONS: OptionNames<TrimOptions> = { maxLength: true, minId: true };
+const ADD_OPTIONS: OptionNames<AddOptions> = { ...TRIM_OPTIONS, id: true };
+const RANGE_OPTIONS: OptionNames<EntryRange> = { min: true, max: true, count: true, reverse: true };
+const READ_OPTIONS: OptionNames<ReadOptions> = { count: true, block: true, signal: true };
+
 export class StreamMethods extends SortedSetMethods {
   /** Returns the entry's ID. */
   async xadd(key: Key, fields: Pairs, options: AddOptions = {}): Promise<string> {
+    checkOptionNames(options, ADD_OPTIONS);
     return this.callWords(['XADD', key, ...trimWords(options), options.id ?? '*', ...pairWords(fields)]);
   }
 
@@ -60,7 +68,8 @@ export class StreamMethods extends SortedSetMethods {
     return this.callWords(['XDEL', key, ...ids]);
   }
 
-  xtrim(key: Key, options: TrimOptions): Promise<number> {
+  async xtrim(key: Key, options: TrimOptions): Promise<number> {
+    checkOptionNames(options, TRIM_OPTIONS);
     return this.call('XTRIM', key, ...trimWords(options));
   }
 
@@ -75,7 +84,8 @@ export class StreamMethods extends SortedSetMethods {
   }
 
   /** The entries after an ID of each key, such as `{ events: '0' }`. `$` means those added after this call. */
-  xread(streams: Pairs, options: ReadOptions = {}): Promise<ReadEntry[]> {
+  async xread(streams: Pairs, options: ReadOptions = {}): Promise<ReadEntry[]> {
+    checkOptionNames(options, READ_OPTIONS);
     return this.readStreams(['XREAD'], streams, options);
   }
 
@@ -110,6 +120,8 @@ function trimWords({ maxLength, minId }: TrimOptions): Word[] {
   return optionWords({ MAXLEN: maxLength, MINID: minId });
 }
 
-function rangeWords(key: Key, { min = '-', max = '+', count, reverse }: EntryRange): Word[] {
+function rangeWords(key: Key, range: EntryRange): Word[] {
+  checkOptionNames(range, RANGE_OPTIONS);
+  const { min = '-', max = '+', count, reverse } = range;
   return [...(reverse ? ['XREVRANGE', key, max, min] : ['XRANGE', key, min, max]), ...optionWords({ COUNT: count })];
 }

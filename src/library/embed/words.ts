@@ -1,5 +1,7 @@
 /** Argument types that the client's methods share, and their conversion to and from the protocol. */
+
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
+import { checkOptionNames } from './option-names.js';
 import { msOf, type Span } from './span.js';
 
 export type Key = string | Uint8Array;
@@ -31,7 +33,7 @@ export interface WaitOptions {
   /** By default, and with 0, there is no limit. */
   readonly timeout?: Span;
   /** Ends the wait, and rejects with the signal's reason. An element that was already taken is returned instead. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
 }
 
 export function pairWords(pairs: Pairs): Word[] {
@@ -78,6 +80,7 @@ export function timeoutMs(timeout: Span): number {
   return msOf(timeout) || (Number.parseFloat(String(timeout)) === 0 ? 0 : 1);
 }
 
-export function timeoutSeconds({ timeout = 0 }: WaitOptions): number {
-  return timeoutMs(timeout) / 1000;
+export function timeoutSeconds(options: WaitOptions): number {
+  checkOptionNames(options, { timeout: true, signal: true });
+  return timeoutMs(options.timeout ?? 0) / 1000;
 }

@@ -27,13 +27,15 @@ function loadActual<T>(path: string, load: () => T): T {
   return isInJest ? unbundled<typeof import('@jest/globals')>('@jest/globals').jest.requireActual<T>(path) : load();
 }
 
-const actual: Actual = <T,>(path: string, load: () => T = () => unbundled(path)): T => {
+const actual: Actual = <T,>(path: string, load: () => T): T => {
   try {
     return loadActual(path, load);
   } catch (error) {
     if (!(error as Error).message?.startsWith(`Cannot find module '${path}'`)) throw error;
     const [name] = path.split('/');
-    throw new Error(`ringshard's drop-in for ${name} needs that package: npm install ${name}`, { cause: error });
+    // The file is also missing from node-redis 3.
+    const message = `ringshard's drop-in for ${name} needs a recent version of that package: npm install ${name}@latest`;
+    throw new Error(message, { cause: error });
   }
 };
 

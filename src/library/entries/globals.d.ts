@@ -1,7 +1,7 @@
 /** The types of what the entries load. In the package, `./testing.js` and `./next-wrapper.js` are files of the bundle. */
 type Testing = typeof import('../testing/index.js');
 type NextWrapper = typeof import('../adapters/next/wrapper.js');
-type Actual = <T>(path: string, load?: () => T) => T;
+type Actual = <T>(path: string, load: () => T) => T;
 type VitestSuites = Parameters<Testing['serveVitest']>[1];
 type JestHooks = Parameters<Testing['serveJest']>[0];
 

@@ -52,26 +52,9 @@ function withMarkedDuplicates(client: Client): Client {
   return Object.defineProperty(client, 'duplicate', { value, writable: true, configurable: true });
 }
 
-interface Version3 {
-  createClient(...args: unknown[]): { readonly connection_options: AddressOptions };
-}
-
-/** Its clients are redirected like any others, which is no surprise here. */
-function wrapVersion3(real: Version3): Version3 {
-  const createClient: Version3['createClient'] = (...args) => {
-    const client = real.createClient(...args);
-    currentScope().surprises.mean(addressOf(client.connection_options));
-    return client;
-  };
-  return { ...real, createClient };
-}
-
 export function wrapNodeRedis(load: () => NodeRedis): unknown {
   const [scope, real] = [currentScope(), load()];
-  // Up to version 3, the package has no clusters, and passes no options on.
-  const takesMark = typeof real.createCluster === 'function';
-  scope.redirect(takesMark ? 'in tests' : 'always');
-  if (!takesMark) return wrapVersion3(real as unknown as Version3);
+  scope.redirect('in tests');
   const wrapped: Required<NodeRedis> = {
     createClient: (options) => withMarkedDuplicates(real.createClient(marked(options))),
     createClientPool: (options, poolOptions) => real.createClientPool?.(marked(options), poolOptions),

@@ -19,18 +19,13 @@ interface FileHooks {
 
 /** Vitest's interface for test runners. */
 export interface SuiteApi {
-  getCurrentSuite(): { on(name: 'beforeAll' | 'beforeEach', hook: (given: never) => unknown): void };
-  /** Vitest 0 lacks it. */
-  getHooks?(file: object): FileHooks;
+  getCurrentSuite(): { on(name: 'beforeAll', hook: (file: object) => unknown): void };
+  getHooks(file: object): FileHooks;
 }
 
 interface EachTest {
   begin(task: Task, isRunning?: () => boolean): Promise<void> | undefined;
   end(task: Task): void;
-}
-
-function beginUntilResult(tests: EachTest, { task }: Context): Promise<void> | undefined {
-  return tests.begin(task, () => task.result?.state === 'run');
 }
 
 function hookInto(hooks: FileHooks, tests: EachTest): void {
@@ -46,8 +41,8 @@ function hookInto(hooks: FileHooks, tests: EachTest): void {
     return;
   }
   let begun: Promise<void> | undefined;
-  const begin = (context: Context): unknown => {
-    begun = beginUntilResult(tests, context);
+  const begin = ({ task }: Context): unknown => {
+    begun = tests.begin(task, () => task.result?.state === 'run');
     return begun;
   };
   // A proxy keeps the properties in which Vitest has a hook's timeouts.
@@ -59,8 +54,6 @@ function hookInto(hooks: FileHooks, tests: EachTest): void {
 }
 
 export function aroundVitestTests({ getCurrentSuite, getHooks }: SuiteApi, tests: EachTest): void {
-  if (getHooks === undefined)
-    getCurrentSuite().on('beforeEach', (context: Context) => beginUntilResult(tests, context));
   // Only by then does the file have all of its hooks.
-  else getCurrentSuite().on('beforeAll', (file: object) => hookInto(getHooks(file), tests));
+  getCurrentSuite().on('beforeAll', (file) => hookInto(getHooks(file), tests));
 }

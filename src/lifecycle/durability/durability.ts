@@ -17,6 +17,7 @@ import type { LimitParts } from '../../acceptor/shards/database-limits.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { readNodeTls } from '../../acceptor/tls/settings.js';
 import { TLS_OPTIONS } from '../../acceptor/tls/tls.js';
+import { within } from '../../base/system/within.js';
 import { secretsOf } from '../../config/cluster-secret.js';
 import { supportedLevel } from '../../config/commands/levels.js';
 import { type Config, isDiskless, logBufferBytes } from '../../config/index.js';
@@ -31,7 +32,7 @@ import { compareAndSetChange } from '../../coordinator/handlers/compare-and-set/
 import { spread } from '../../coordinator/handlers/multi-shard/spread.js';
 import { INDEX_CHANGE_HANDLERS } from '../../coordinator/handlers/search/indexes.js';
 import { answerKills } from '../../coordinator/handlers/server/kill-script.js';
-import { type LeaderlessParts, NOT_PARTITIONED } from '../../coordinator/leaderless/leaderless.js';
+import type { LeaderlessParts } from '../../coordinator/leaderless/leaderless.js';
 import type { SearchParts } from '../../coordinator/search/indexes.js';
 import type { ClusterParts } from '../../coordinator/topology/parts.js';
 import { SCRIPT_CHANGE_HANDLERS } from '../../coordinator/transactions/eval/script-command.js';
@@ -205,10 +206,8 @@ export class Durability {
     });
     server.groups.answerPeers(this.replication.peers);
     answerKills(this.replication.peers, server);
-    let listening = (): void => {};
-    this.#isListening = new Promise((resolve) => {
-      listening = resolve;
-    });
+    const { promise, resolve: listening } = Promise.withResolvers<void>();
+    this.#isListening = promise;
     const shards = server.ports.map(({ engine }) => engine);
     if (current.clusterEnabled) for (const { exports } of shards) exports.countSlots();
     let isLost = false;
@@ -217,10 +216,7 @@ export class Durability {
     const mayServe = (): boolean => {
       if (this.tooSmall.review()) return false;
       if (!isStarting) return true;
-      const isMixed = settings.leaderless !== undefined && server.groups.isPartitioned;
-      const problem =
-        misfitOf(shards, current.databases) ??
-        (isMixed ? `${NOT_PARTITIONED}: start without leaderless-database` : undefined);
+      const problem = misfitOf(shards, current.databases) ?? server.leaderless.misfit;
       if (problem === undefined) isStarting = false;
       else fatal(problem);
       return problem === undefined;
@@ -253,7 +249,7 @@ export class Durability {
     const { config } = server;
     this.#unlisten = [
       ...followSnapshotLimits(config, server.groups, post),
-      ...followSecrets(server, post, this.#isListening),
+      ...followSecrets(server, post),
       ...TLS_OPTIONS.map((name) => config.on(name, () => this.reloadTls())),
       ...ANNOUNCED.map((name) => config.on(name, () => queueMicrotask(() => this.announce()))),
     ];
@@ -285,6 +281,7 @@ export class Durability {
     this.#isAttached = false;
     this.#server.gate.set({ isDiskFull: false });
     this.#server.loggedUnits.reset();
+    this.#server.leaderless.detach();
     this.#logSnapshots.close();
     for (const end of this.#unlisten) end();
   }
@@ -324,8 +321,7 @@ export class Durability {
     if (this.replication.status?.role === 'follower') this.#consensus.post({ type: 'leaving' });
     const target = this.#transferTarget();
     if (target === undefined) return;
-    const late = new Promise((resolve) => setTimeout(resolve, TRANSFER_MS).unref());
-    await Promise.race([this.replication.administer({ action: 'transfer', target }), late]);
+    await within(TRANSFER_MS, this.replication.administer({ action: 'transfer', target }));
   }
 
   unref(): void {

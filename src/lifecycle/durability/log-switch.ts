@@ -9,6 +9,7 @@ import type { LogControl } from '../../acceptor/persistence.js';
 import { isDiskless, refusal } from '../../config/index.js';
 import { REPLICATED_IN_MEMORY } from '../../engine/layout/control.js';
 import type { ServerClock } from '../clock.js';
+import { removeLogMarks } from '../snapshot/log-marks.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
 import { Durability, type DurabilityOptions, type LogOrigin } from './durability.js';
 import { reloadData } from './reload.js';
@@ -215,6 +216,7 @@ export class LogSwitch implements LogControl {
         server,
         () => true,
         async () => {
+          removeLogMarks(server.config.current);
           this.#durability = durability;
           await configureShards();
           for (const { exports } of engines.slice(1)) exports.setReplicated(1);
@@ -235,6 +237,7 @@ export class LogSwitch implements LogControl {
   async #end(): Promise<void> {
     await this.#detachAndStop(this.#durability as Durability);
     this.#options.server.log.notice('No log is kept any more: what changes from now on is not in it');
+    this.#options.snapshots.keepSaving();
   }
 
   async #detachAndStop(durability: Durability): Promise<void> {

@@ -1,10 +1,17 @@
-/** Inspects the data directory at startup, and words the server log lines on persistence and on unread files. */
+/**
+ * Inspects the data directory at startup. Refuses a start that would return to old data or could not save, and words the
+ * server log lines on persistence and on unread files.
+ */
 
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Config, hasLog, isDiskless } from '../../config/index.js';
+import { syncDirectory } from '../../base/files/sync-directory.js';
+import type { Logger } from '../../base/logger/index.js';
+import { type Config, hasLog, isDiskless, systemErrorText } from '../../config/index.js';
 import { parsePeers } from '../../config/peers.js';
-import { placePath } from '../place/place-file.js';
+import { equalTo, replacedBy } from '../../consensus/compaction/end-marks.js';
+import { needsPlace, placePath } from '../place/place-file.js';
+import { readHead } from '../snapshot/load/head.js';
 
 const SEGMENT = /^\d+\.log$/;
 
@@ -16,29 +23,45 @@ export interface Line {
 /** Must be constructed before the server writes to the log or the saved file. */
 export class StoredData {
   readonly #config: Config;
-  /** Modification times of the log and the saved file, in milliseconds since 1970. Undefined if absent. */
+  readonly #module: WebAssembly.Module;
+  /** When the log was last written, in milliseconds since 1970. Undefined if absent. */
   readonly #logMs: number | undefined;
-  readonly #savedMs: number | undefined;
+  readonly #hasSaved: boolean;
+  /** Whether the saved file was written after the log. */
+  readonly isSavedNewer: boolean;
+  /** Whether the log is off although the one on disk may have writes that the saved file lacks. */
+  readonly hasUnreadLog: boolean;
 
-  constructor(config: Config) {
+  constructor(config: Config, module: WebAssembly.Module) {
     this.#config = config;
-    this.#logMs = lastWritten(logDirectory(config));
-    this.#savedMs = timeOf(savedFile(config));
+    this.#module = module;
+    const logMs = lastWritten(logDirectory(config));
+    this.#logMs = logMs;
+    this.#hasSaved = timeOf(savedFile(config)) !== undefined;
+    const marks = this.#hasSaved && logMs !== undefined ? namesIn(join(config.dir, config.snapshotDirname)) : [];
+    this.isSavedNewer =
+      this.#hasSaved &&
+      (logMs === undefined || marks.includes(replacedBy(config.dbfilename)) || this.#isSavedAfter(logMs));
+    const isCovered = this.isSavedNewer || marks.includes(equalTo(config.dbfilename));
+    this.hasUnreadLog = !hasLog(config) && logMs !== undefined && !isCovered;
+  }
+
+  /** A copy of a file has a new modification time, so the time in its header must agree. That counts whole seconds. */
+  #isSavedAfter(ms: number, slackMs = 0): boolean {
+    const path = savedFile(this.#config);
+    if ((timeOf(path) ?? 0) <= ms) return false;
+    try {
+      const { ctime } = readHead(this.#module, path);
+      return ctime !== undefined && Number(Buffer.from(ctime).toString()) * 1000 + slackMs > ms;
+    } catch {
+      // Loading it will name the damage.
+      return true;
+    }
   }
 
   /** Directory of the existing log that the server resumes. Undefined if it starts a new log or keeps none. */
   get log(): string | undefined {
     return hasLog(this.#config) && this.#logMs !== undefined ? logDirectory(this.#config) : undefined;
-  }
-
-  /** Whether the saved file was written after the log. */
-  get isSavedNewer(): boolean {
-    return (this.#savedMs ?? 0) > (this.#logMs ?? 0);
-  }
-
-  /** Whether the log is off although the one on disk is newer than the saved file. */
-  get hasUnreadLog(): boolean {
-    return !hasLog(this.#config) && this.#logMs !== undefined && this.#logMs > (this.#savedMs ?? 0);
   }
 
   /** A line about stored data that is not loaded. `hasUnread`: there is a saved file that the log does not cover. */
@@ -62,47 +85,79 @@ export class StoredData {
 
   #unreadLog(): Line | undefined {
     if (!this.hasUnreadLog) return undefined;
-    const path = savedFile(this.#config);
-    const data =
-      this.#savedMs === undefined ? `there is no ${path}: the server begins without data` : `${path} is older`;
-    return {
-      level: 'warning',
-      text: `The log in ${logDirectory(this.#config)} is not read, and ${data}. To begin with what the log has: --appendonly yes`,
-    };
+    const text = `The log in ${logDirectory(this.#config)} is not read: the server begins without data. To begin with what the log has: --appendonly yes`;
+    return { level: 'notice', text };
+  }
+
+  /**
+   * Throws if the server would begin without the latest writes, which a log or Redis's AOF has. With `isLogDeclined`, the
+   * operator has set `appendonly no`. The server may then ignore a log, if it neither loads nor saves a file.
+   */
+  refuseOldData(isLogDeclined: boolean): void {
+    const config = this.#config;
+    const path = savedFile(config);
+    const isLoaded = this.#hasSaved;
+    const saved = isLoaded ? `${path} is older` : `there is no ${path}`;
+    if (this.hasUnreadLog && (!isLogDeclined || isLoaded || config.save.length !== 0)) throw unreadLog(config, saved);
+    const aof = this.#logMs === undefined && !isDiskless(config) ? newestAof(config) : undefined;
+    if (aof === undefined || !(isLoaded || hasLog(config))) return;
+    // The log's directory must not have other files, however old.
+    const isInTheWay = hasLog(config) && aof.path.startsWith(logDirectory(config));
+    // Redis saves in the very second of its last write, if it is stopped then.
+    const isCovered = this.#isSavedAfter(aof.ms, 1000);
+    if (isCovered && !isInTheWay) return;
+    throw new Error(
+      `${aof.path} is Redis's AOF, which ringshard cannot read${isCovered ? '' : `, and ${saved}`}. ` +
+        'To keep its writes: start Redis on it, run SHUTDOWN SAVE, and start this server in a directory with only the saved file',
+    );
+  }
+}
+
+function unreadLog(config: Config, instead: string): Error {
+  return new Error(
+    `the log in ${logDirectory(config)} would not be read, and ${instead}. ` +
+      'To keep its writes, start with --appendonly yes. To do without them, move that directory away',
+  );
+}
+
+/**
+ * Whether `ringshard cache` ignores the saved file. Unless it saves, the file would bring the same old values back at
+ * every start.
+ */
+export function startsEmpty(config: Config, isLogDeclined: boolean, log: Logger): boolean {
+  const saves = config.save.length !== 0 || [...config.shutdownOnSigterm, ...config.shutdownOnSigint].includes('save');
+  if (saves || hasLog(config) || needsPlace(config, true)) return false;
+  // A later start with the log would serve values that this run has replaced.
+  if (!isLogDeclined && hasLogIn(logDirectory(config))) throw unreadLog(config, 'a cache would begin empty');
+  const path = savedFile(config);
+  if (timeOf(path) !== undefined) log.notice(`${path} is not read: a cache begins empty, unless it has save points`);
+  return true;
+}
+
+/** Throws if no save could succeed: `dir` is read-only, or Node's permission model forbids writing or syncing. */
+export function refuseUnsavable({ dir }: Config): void {
+  try {
+    accessSync(dir, constants.W_OK);
+    syncDirectory(dir);
+  } catch (error) {
+    const cause = systemErrorText(error).replace(/\.$/, '');
+    throw new Error(`no file can be saved in ${dir}: ${cause}. To serve without saving, give --save ""`);
   }
 }
 
 /**
- * Warnings for a server that is about to start with old data. `hasChosenSaving`: its operator has set `save`, and so
- * expects of the saved file what Redis would do.
+ * Redis 6 has one file in `dir`. Later versions have several in `appenddirname`, whose names begin alike. Their manifest
+ * has no data, and Redis 8 writes it after its last save.
  */
-export function warningsOnFiles(config: Config, hasChosenSaving: boolean): string[] {
-  const warnings: string[] = [];
-  const path = savedFile(config);
-  const savedMs = timeOf(path);
-  const aof = newestAof(config);
-  if (aof !== undefined && aof.ms > (savedMs ?? 0) && !hasLogIn(logDirectory(config))) {
-    warnings.push(
-      `${aof.path} is Redis's AOF, which is not read, and ${savedMs === undefined ? `there is no ${path}` : `${path} is older`}. ` +
-        'To keep its writes: start Redis on it, run SHUTDOWN SAVE, and start this server in a directory with only the saved file',
-    );
-  }
-  if (savedMs !== undefined && !hasLog(config) && config.save.length === 0 && !hasChosenSaving) {
-    warnings.push(
-      `${path} is loaded at every start, but nothing is saved: a restart loses the later writes, and brings deleted keys ` +
-        "back. Set 'appendonly yes' or 'save' to keep the data, or remove the file to start empty",
-    );
-  }
-  return warnings;
-}
-
-/** Redis 6 has one file in `dir`. Later versions have several in `appenddirname`, whose names begin alike. */
 function newestAof(config: Config): { readonly path: string; readonly ms: number } | undefined {
   const { dir, appendfilename } = config;
   const directory = logDirectory(config);
-  const parts = namesIn(directory).filter((name) => name.startsWith(`${appendfilename}.`));
+  const parts = namesIn(directory).filter(
+    (name) => name.startsWith(`${appendfilename}.`) && !name.endsWith('.manifest'),
+  );
   return [join(dir, appendfilename), ...parts.map((name) => join(directory, name))]
     .map((path) => ({ path, ms: timeOf(path) ?? 0 }))
+    .filter(({ ms }) => ms !== 0)
     .sort((a, b) => b.ms - a.ms)[0];
 }
 

@@ -10,12 +10,17 @@ import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { dataBytes, overshootOf, slackOf } from '../../acceptor/replication/memory/evictor.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { NO_MORE_MEMORY } from '../../base/system/growing-memory.js';
 
 const MORE_SHARDS = 'start with more --shards. The keys of one hash tag must fit in one shard';
 const CAUSES = {
   write: {
     reason: 'a write of the log has failed because a shard is full, whatever maxmemory says',
     action: MORE_SHARDS,
+  },
+  growth: {
+    reason: `a write of the log has failed because ${NO_MORE_MEMORY}`,
+    action: 'raise that limit, and start it again',
   },
   snapshot: { reason: 'a snapshot does not fit into the shards', action: MORE_SHARDS },
   machine: {
@@ -38,10 +43,8 @@ export interface TooSmallOptions {
 export class TooSmall {
   readonly #options: TooSmallOptions;
   #isHalted = false;
-  #onHalted = (): void => {};
-  readonly halted: Promise<void> = new Promise((resolve) => {
-    this.#onHalted = resolve;
-  });
+  readonly #halt = Promise.withResolvers<void>();
+  readonly halted: Promise<void> = this.#halt.promise;
 
   constructor(options: TooSmallOptions) {
     this.#options = options;
@@ -72,7 +75,8 @@ export class TooSmall {
     if (this.#isHalted) return;
     this.#isHalted = true;
     const { server, haltLog, explain } = this.#options;
-    const { reason, action } = CAUSES[cause];
+    const wasRefused = server.ports.some(({ engine }) => engine.exports.refusedGrowths() !== 0);
+    const { reason, action } = CAUSES[cause === 'write' && wasRefused ? 'growth' : cause];
     for (const { engine } of server.ports) engine.exports.refuseData();
     server.gate.set({ isTooSmall: true });
     haltLog();
@@ -80,7 +84,7 @@ export class TooSmall {
       reason: cause === 'write' ? explain(reason) : reason,
       action,
     });
-    this.#onHalted();
+    this.#halt.resolve();
     // The caller may be inside a command.
     setImmediate(() => this.#releaseClients());
   }

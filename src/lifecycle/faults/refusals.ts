@@ -1,7 +1,6 @@
 /** The commands that a test wants refused: the next few, and those whose keys Redis Cluster would not take together. */
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import type { Connection, Screen } from '../../acceptor/connection/connection.js';
-import { STORING_SCRIPT } from '../../base/leases.js';
 import { commonSlot, NO_SLOT, SEVERAL_SLOTS, slotOfRequest } from '../../config/commands/request-slot.js';
 import { type Command, commandByFullName } from '../../config/commands/table.js';
 import { CROSS_SLOT, reachRefusal } from '../../coordinator/partition/routing/refusals.js';
@@ -63,19 +62,13 @@ export class Refusals implements Screen {
   }
 
   refusal(connection: Connection, command: Command, args: readonly Uint8Array[]): Failure | undefined {
-    const planned = this.#takePlanned(command, args);
+    const planned = this.#takePlanned(command);
     return planned ?? (this.hasSlotRules ? this.#slotRefusal(connection, command, args) : undefined);
   }
 
-  #takePlanned({ name, container = name }: Command, [first]: readonly Uint8Array[]): Failure | undefined {
-    const isStoring =
-      name === 'eval' &&
-      Buffer.from(first ?? [])
-        .toString('latin1')
-        .startsWith(STORING_SCRIPT);
-    const names = [name, isStoring ? 'cache.set' : container];
+  #takePlanned({ name, container = name }: Command): Failure | undefined {
     for (const planned of this.#planned) {
-      const matches = planned.name === undefined ? !SPARED.has(container) : names.includes(planned.name);
+      const matches = planned.name === undefined ? !SPARED.has(container) : [name, container].includes(planned.name);
       if (!matches) continue;
       if (--planned.left === 0) this.#planned.delete(planned);
       if (this.isEmpty) this.#onUsedUp();

@@ -1,7 +1,9 @@
 /** What a node without a disk does before its shutdown (shutdown.ts). It serves its clients meanwhile. */
+
 import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
 import type { Client } from '../../acceptor/clients/client.js';
 import { monotonic } from '../../base/system/clocks.js';
+import { within } from '../../base/system/within.js';
 import type { ServerParts } from '../wiring/index.js';
 
 /** The parts of `shutdown-timeout` by which the bins must have gone, and the requests of other nodes. */
@@ -15,9 +17,8 @@ const IDLE_MS = 100;
 export async function leaveRoster(server: ServerParts, limitMs: number): Promise<void> {
   const { groups, routing, pause } = server;
   const until = monotonic() + FORWARDED_PART * limitMs;
-  const round = (): Promise<void> => after(groups.links.times.roundMs, undefined, { ref: false });
   pause.end();
-  const announced = Promise.race([groups.standing.keeper?.announceStop(), round()]);
+  const announced = within(groups.links.times.roundMs, groups.standing.keeper?.announceStop());
   const keys = await groups.membership.handOver(HAND_OVER_PART * limitMs);
   if (keys === 'the hottest') void groups.standing.keeper?.announceStop(true);
   if (keys !== undefined) {

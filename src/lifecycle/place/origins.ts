@@ -77,7 +77,7 @@ export class OriginWatch {
   async #askNext(): Promise<void> {
     if (this.#due.length === 0) this.#due = await this.#nextPass();
     const address = this.#due.shift();
-    // Errors are ignored: the address may have no node, or one of an earlier release.
+    // Errors are ignored: the address may have no node.
     if (address !== undefined) await this.#ask(address).catch(() => {});
   }
 

@@ -23,7 +23,7 @@ export interface Place {
   readonly replicas: number;
   /** '' until the cluster is partitioned. */
   readonly cluster: string;
-  /** In Unix milliseconds (partition/membership/seniority.ts). Earlier releases leave this out. */
+  /** In Unix milliseconds (partition/membership/seniority.ts). Older files lack it. */
   readonly foundedAt?: number | undefined;
   /** Where the node has met an older cluster, beside which it must not serve. */
   readonly older?: readonly HostPort[] | undefined;

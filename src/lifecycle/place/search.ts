@@ -12,9 +12,9 @@ import {
   type JoinReply,
   type JoinRequest,
 } from '../../coordinator/partition/membership/join-protocol.js';
-import { DEFAULT_REPLICAS } from '../../coordinator/partition/protocol/map.js';
 import type { ClusterParts } from '../../coordinator/topology/parts.js';
 import { type HostPort, hostPortOf, hostPortText } from '../../rings/messages/client-address.js';
+import { DEFAULT_REPLICAS } from '../../rings/messages/peer-address.js';
 import { type Contact, contact, contactAll, type Setback, setback, setbackOf } from './contacts.js';
 import { clientPortOf, defaultName, peerPortOf, reachableHost } from './identity.js';
 import type { Place } from './place-file.js';
@@ -235,6 +235,7 @@ export class Search {
       address,
       clusterName,
       databases,
+      leaderlessDatabase: current.leaderlessDatabase,
       storage: current.clusterStorage,
       join: current.join,
       zone: current.availabilityZone,

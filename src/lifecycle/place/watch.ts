@@ -19,7 +19,9 @@ import {
   residentsOf,
 } from '../../coordinator/partition/protocol/map.js';
 import { checkMap } from '../../coordinator/partition/protocol/parse.js';
+import type { ClusterDocument } from '../../coordinator/topology/document.js';
 import { isGuest } from '../../rings/messages/guest-address.js';
+import { isAcceptor } from '../../rings/messages/registers.js';
 import { Beat } from '../beat.js';
 import type { ServerParts } from '../wiring/index.js';
 import { OriginWatch } from './origins.js';
@@ -144,7 +146,7 @@ export class PlaceWatch {
     const addresses = peers.flatMap(({ id: name, clientAddress: address, peerAddress, isVoter }) =>
       name === id ? [] : groups.links.addressOf({ name, address, peerAddress, isVoter }),
     );
-    const news = await this.#askNext(addresses.filter(({ port }) => port !== 0));
+    const news = await this.#askMap(this.#next(addresses.filter(({ port }) => port !== 0)));
     if (news === undefined) return;
     // A node that was removed from a cluster without a map stays out, also if that is partitioned later.
     if (news.map === undefined) return void this.#quiet.answers++;
@@ -154,18 +156,34 @@ export class PlaceWatch {
       await this.#remember(news.map, group, false, true);
   }
 
-  /** Asks one of `addresses`, in rotation, for its map. Returns undefined if that node does not answer. */
-  async #askNext(addresses: readonly LinkAddress[]): Promise<News | undefined> {
-    const address = addresses[this.#asked++ % addresses.length];
+  /** One of `addresses`, in rotation. */
+  #next(addresses: readonly LinkAddress[]): LinkAddress | undefined {
+    return addresses[this.#asked++ % addresses.length];
+  }
+
+  async #ask<Reply>(address: LinkAddress, ...words: string[]): Promise<Reply> {
+    const options = { purpose: 'place', isPrompt: true };
+    return JSON.parse(String(await this.#server.groups.links.callAddress(address, words, options)));
+  }
+
+  /** Returns undefined if that node does not answer. */
+  async #askMap(address: LinkAddress | undefined): Promise<News | undefined> {
     if (address === undefined) return undefined;
     try {
-      const options = { purpose: 'place', isPrompt: true };
-      const reply = await this.#server.groups.links.callAddress(address, ['GROUP', 'GOSSIP', ''], options);
-      const { map }: News = JSON.parse(String(reply));
+      const { map } = await this.#ask<News>(address, 'GROUP', 'GOSSIP', '');
       return { map: map && checkMap(map) };
     } catch {
       return undefined;
     }
+  }
+
+  /** A member is asked, because this node may have missed the last change of acceptors. */
+  async #mayBeAcceptor(member: LinkAddress, name: string): Promise<boolean> {
+    if (!this.#server.leaderless.hasRegisters) return false;
+    return this.#ask<ClusterDocument>(member, 'RAFT', 'STATUS').then(
+      ({ paxos }) => isAcceptor(paxos, name),
+      () => true,
+    );
   }
 
   /** Checks a peer's map for this node's removal. The local map is not enough: others must know before this node goes. */
@@ -173,12 +191,15 @@ export class PlaceWatch {
     const { config, groups } = this.#server;
     if (this.#place?.seat === undefined) return false;
     const { name, cluster, seat, members } = this.#place;
-    const { map } = (await this.#askNext([...members, ...parseJoin(config.current.join)])) ?? {};
-    if (map === undefined) return false;
+    const address = this.#next([...members, ...parseJoin(config.current.join)]);
+    const { map } = (await this.#askMap(address)) ?? {};
+    if (address === undefined || map === undefined) return false;
     const isNeeded = this.#isDraining && liveGroups(map).some((group) => lists(group, name, true));
     // With the newer map, this node forwards its clients' requests to the new owners.
     groups.hear(map);
-    return map.cluster === cluster && provesLeft(map, name, seat) && !isNeeded;
+    if (map.cluster !== cluster || !provesLeft(map, name, seat) || isNeeded) return false;
+    // A node that joins again keeps its registers. A drained one may be stopped for good.
+    return !this.#isDraining || !(await this.#mayBeAcceptor(address, name));
   }
 
   async #leave(): Promise<void> {

@@ -24,13 +24,16 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { Cut } from '../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
 import type { Logger } from '../../base/logger/index.js';
+import { sumOf } from '../../base/sum.js';
 import { supportedLevel } from '../../config/commands/levels.js';
 import { commandId } from '../../config/commands/table.js';
-import { snapshotMemory } from '../../config/index.js';
+import { hasLog, snapshotMemory } from '../../config/index.js';
+import { REDIS_SAVE_POINTS } from '../../config/options/snapshots.js';
 import { readSharedState, STATE_FIELD } from '../../consensus/apply/shared-state.js';
 import type { LeaderlessParts } from '../../coordinator/leaderless/leaderless.js';
 import type { SearchParts } from '../../coordinator/search/indexes.js';
@@ -41,9 +44,10 @@ import { DATABASES_MAX } from '../../engine/layout/placement.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import { VERSION } from '../../version.js';
 import type { SnapshotFile, TakenSnapshot } from './file.js';
-import { readHead } from './load/head.js';
+import { RUN_FIELD, readHead } from './load/head.js';
 import { emptyShards, type LoadedSnapshot, type LoadOptions, type LoadParts, loadSnapshot } from './load/load.js';
 import { Loads } from './load/loads.js';
+import { markLogAsReplaced, markLogAsSaved } from './log-marks.js';
 import { describeCounts } from './rdb/types.js';
 import type { Aux, Progress } from './save/messages.js';
 import { registerPages } from './save/registers.js';
@@ -59,7 +63,7 @@ const ONLY_VISIBLE = Buffer.from('visible');
 const FRESH_FIELD = 'ringshard-fresh';
 
 type Parts = Pick<
-  Environment & RequestParts & SchedulingParts & StatsParts & ClusterParts,
+  Environment & Lifecycle & RequestParts & SchedulingParts & StatsParts & ClusterParts,
   | 'config'
   | 'log'
   | 'ports'
@@ -71,6 +75,7 @@ type Parts = Pick<
   | 'now'
   | 'toWallClock'
   | 'replication'
+  | 'runId'
 > &
   FunctionParts &
   SearchParts &
@@ -111,10 +116,11 @@ export class Snapshots {
       changes: () => counters.changes + server.libraries.changes + server.indexes.changes,
       keys: () => this.keys,
       extraBytes: () => ({
-        now: sum(ports, ({ engine }) => engine.exports.snapshotBytes() >>> 0),
-        peak: sum(ports, ({ engine }) => engine.exports.snapshotPeak() >>> 0),
+        now: sumOf(ports, ({ engine }) => engine.exports.snapshotBytes() >>> 0),
+        peak: sumOf(ports, ({ engine }) => engine.exports.snapshotPeak() >>> 0),
       }),
       points: () => config.current.save,
+      hasLog: () => server.replication() !== undefined,
       log,
       now,
       onStatus: () => this.#updateGate(),
@@ -127,6 +133,19 @@ export class Snapshots {
     );
     config.on('stop-writes-on-bgsave-error', () => queueMicrotask(() => this.#updateGate()));
     gate.set({ isUnsaved: false });
+  }
+
+  /**
+   * Call when a server has files from which its next start would load. Without a log they go stale, so it takes Redis's
+   * save points, unless its operator has set `save`.
+   */
+  keepSaving(): void {
+    if (this.#mayKeepSaving) this.#server.config.set([['save', REDIS_SAVE_POINTS.flat().join(' ')]]);
+  }
+
+  get #mayKeepSaving(): boolean {
+    const { config } = this.#server;
+    return !this.isFresh && !hasLog(config.current) && !config.isChosen('save');
   }
 
   /** Starts the snapshot thread ahead of the first snapshot. */
@@ -240,6 +259,13 @@ export class Snapshots {
     if (this.hasSaved && !this.hasUnread) noteBegunWith(this.path, join(dir, snapshotDirname));
   }
 
+  /** Call when the log has closed. A start without the log may then load a saved file that has every write. */
+  markIfCurrent(): void {
+    const { current } = this.#server.config;
+    if (current.clusterEnabled || this.saves.count === 0 || this.saves.unsaved !== 0) return;
+    if (!this.#files.isUnread(this.path)) markLogAsSaved(current);
+  }
+
   /** Size of the saved file. Infinite if it is not a regular file. */
   get savedBytes(): number {
     const stat = statSync(this.path);
@@ -264,6 +290,17 @@ export class Snapshots {
   /** Whether the file at the save path may hold data that this server does not have. */
   get hasUnread(): boolean {
     return this.#files.isUnread(this.path) && !this.#isOwn(this.path);
+  }
+
+  /** For a stop: calls `keepSaving` if the file is from this run, as an export is. Any other was put there to be loaded. */
+  keepOwnCopy(): void {
+    if (!this.#mayKeepSaving || !this.hasSaved) return;
+    try {
+      const run = Number.isFinite(this.savedBytes) ? readHead(this.#parts.module, this.path)[RUN_FIELD] : undefined;
+      if (run !== undefined && Buffer.from(run).toString() === this.#server.runId) this.keepSaving();
+    } catch {
+      // The next start reports a damaged file.
+    }
   }
 
   /** Whether the file is from an earlier run, and its data is either in the log or meant to be discarded. */
@@ -304,6 +341,7 @@ export class Snapshots {
       'used-mem': String(Math.round(this.#server.counters.usedBytes)),
       'aof-base': '0',
       'ringshard-ver': VERSION,
+      [RUN_FIELD]: this.#server.runId,
       ...(this.isFresh ? { [FRESH_FIELD]: '1' } : {}),
     };
     return { aux, ahead, registers: registerPages(leaderless, log), cut: (args) => this.#cut([...args, ONLY_VISIBLE]) };
@@ -312,9 +350,13 @@ export class Snapshots {
   async #write(onProgress: (progress: Progress) => void, signal: AbortSignal): Promise<SnapshotFile> {
     const { path } = this;
     const kept = this.hasUnread ? await backUpFile(path) : undefined;
+    const { config, replication } = this.#server;
+    const hadLog = replication() !== undefined;
     try {
       const file = await this.take({ ...this.#saveOptions(), path, onProgress, signal });
       this.#files.note(path);
+      if (!hadLog && replication() === undefined && !this.isFresh) markLogAsReplaced(config.current);
+      this.keepSaving();
       if (kept !== undefined)
         this.#server.log.warning(`This server had not read ${path}: it is kept as ${kept}`, {
           action: "add its keys with 'ringshard import', or delete it",
@@ -345,7 +387,7 @@ export class Snapshots {
   /** Number of keys in all databases. */
   get keys(): number {
     const databases = Array.from({ length: this.#server.config.current.databases }, (_, i) => i);
-    return sum(databases, (i) => sum(this.#server.ports, ({ engine }) => engine.exports.keysIn(i) >>> 0));
+    return sumOf(databases, (i) => sumOf(this.#server.ports, ({ engine }) => engine.exports.keysIn(i) >>> 0));
   }
 
   /** Implements `stop-writes-on-bgsave-error`: refuses writes if there are save points and the last save failed. */
@@ -355,14 +397,10 @@ export class Snapshots {
   }
 }
 
-function sum<T>(all: readonly T[], of: (each: T) => number): number {
-  return all.reduce((total, each) => total + of(each), 0);
-}
-
 /** Warns if a loaded file had duplicate keys. The shards hold each key only once. */
 export function warnOfDuplicates(log: Pick<Logger, 'warning'>, { path, duplicates }: LoadedSnapshot): void {
   if (duplicates === 0) return;
   const message =
-    'Keys were in a file twice: each is there once now, but maybe with an old value (docs/reference/older-releases.md)';
+    'Keys were in a file twice: each is there once now, but maybe with an old value (docs/operate/repair.md)';
   log.warning(message, { file: path, keys: duplicates });
 }

@@ -14,12 +14,11 @@ import { Gate } from '../../acceptor/scheduling/gate.js';
 import { LongChanges } from '../../acceptor/scheduling/long-changes.js';
 import { Slices } from '../../acceptor/scheduling/slices.js';
 import { DatabaseLimits } from '../../acceptor/shards/database-limits.js';
-import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { UdpCounts } from '../../acceptor/sockets/udp/listener.js';
 import type { Traffic } from '../../acceptor/stats/counters.js';
 import { slowCommands } from '../../acceptor/stats/slow-commands.js';
 import { Tls } from '../../acceptor/tls/tls.js';
-import { SEARCH_LEVEL, supportedLevel } from '../../config/commands/levels.js';
+import { supportedLevel } from '../../config/commands/levels.js';
 import { commandId } from '../../config/commands/table.js';
 import { Blocking } from '../../coordinator/blocking/blocking.js';
 import { describeConnection } from '../../coordinator/handlers/client/list.js';
@@ -39,7 +38,6 @@ import { copyIndexes } from '../../coordinator/partition/everywhere/indexes.js';
 import { Relay } from '../../coordinator/partition/everywhere/publish.js';
 import { Groups } from '../../coordinator/partition/groups.js';
 import { Routing } from '../../coordinator/partition/routing/routing.js';
-import { watchDefaultScorer } from '../../coordinator/search/default-scorer.js';
 import { Indexes } from '../../coordinator/search/indexes.js';
 import type { ConsensusView } from '../../coordinator/topology/cluster.js';
 import { Cluster } from '../../coordinator/topology/cluster.js';
@@ -118,6 +116,7 @@ export function wire(options: WiringOptions): Wiring {
       });
     },
     onLostInput: (connection) => clients.reportLostInput(connection),
+    onBlockedAtLimit: (connection, limit) => clients.closeBlocked(connection, limit),
     onSlow: (note) => noteSlow(note),
     onSignal: (event, view, at) => blocking.signal(event, view, at),
     onKeyNotes: (notes) => {
@@ -148,7 +147,6 @@ export function wire(options: WiringOptions): Wiring {
   const indexes = new Indexes((encoded) =>
     Promise.all(ports.map(({ shard }) => internal.call(shard, commandId('_indexes'), encoded))),
   );
-  watchDefaultScorer(config, (ports[0] as ShardPort).engine);
   const core = { ...environment, ...lifecycle, ...requestParts, gate, databaseLimits, longChanges, slices, indexes };
   useLevel(core, supportedLevel(core.config.current));
 
@@ -176,7 +174,7 @@ export function wire(options: WiringOptions): Wiring {
     { ...core, libraries, leaderless, counters: statsParts.counters, replication },
     module,
   );
-  const unitParts = makeUnitParts({ ...core, blocking, tracking, replication, saves: snapshots.saves }, module);
+  const unitParts = makeUnitParts({ ...core, blocking, tracking, saves: snapshots.saves }, module);
   const scripts: Scripts = new Scripts(
     { ...core, ...clientParts, ...messageParts, ...statsParts, cluster, groups, routing, replication },
     {
@@ -226,7 +224,7 @@ export function wire(options: WiringOptions): Wiring {
 
   groups.moves.prepareTarget = async (group) => {
     await copyCode(groups, parts.everywhere, group, scripts.cache.kept);
-    if (gate.level >= SEARCH_LEVEL) await copyIndexes(parts, group);
+    await copyIndexes(parts, group);
   };
   parts.publisher.relay = new Relay(core, groups).forward;
 

@@ -19,7 +19,7 @@ import { limitLitter } from '../../shards/wasm/litter.js';
 import { isSignal, type OnSignal } from '../../shards/wasm/waiting.js';
 import type { Memories } from '../memories.js';
 
-interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onBroken' | 'onLostInput'> {
+interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onBroken' | 'onLostInput' | 'onBlockedAtLimit'> {
   readonly memories: Memories;
   readonly onSlow: (note: SlowNote) => void;
   readonly onSignal: OnSignal;
@@ -27,7 +27,7 @@ interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onBroken' |
 }
 
 export function makeRequestParts({ config, now, log }: Environment, options: RequestOptions): RequestParts {
-  const { memories, commands, onBroken, onLostInput, onSlow, onSignal, onKeyNotes } = options;
+  const { memories, commands, onBroken, onLostInput, onBlockedAtLimit, onSlow, onSignal, onKeyNotes } = options;
   const { acceptor: engine } = memories;
   const allocate = (bytes: number): number => engine.exports.takeRoom(bytes) >>> 0;
   const ports = memories.shards.map((shard, i) => new ShardPort(i, shard));
@@ -67,6 +67,7 @@ export function makeRequestParts({ config, now, log }: Environment, options: Req
     outputPause,
     onBroken,
     onLostInput,
+    onBlockedAtLimit,
     inputLimit: () => config.current.clientQueryBufferLimit,
     inputTotalLimit: () => config.inputTotalLimit,
     requestBudget: config.requestBudget,

@@ -11,7 +11,7 @@ export interface ClientAddress extends HostPort {
   readonly tlsPort: number;
   /** A name in addition to `host`, for clients that check it against a certificate. */
   readonly hostname: string;
-  /** The node's `availability-zone`, if it has one. Earlier releases leave this out. */
+  /** The node's `availability-zone`, if it has one. */
   readonly zone?: string;
 }
 

@@ -118,10 +118,6 @@ export interface ConsensusStatus {
   readonly elections: number;
   readonly hasReadLease: boolean;
   readonly peers: readonly PeerStatus[];
-  /** A member whose release cannot compress hashes, if one is known. */
-  readonly memberWithPlainHashes?: string | undefined;
-  /** The same for values of over 1 MiB. */
-  readonly memberWithPlainLong?: string | undefined;
   /** Of the leaderless database, if there is one. */
   readonly paxos?: PaxosStatus | undefined;
 }

@@ -20,7 +20,7 @@ export interface KeyNote {
   readonly database: number;
   /** The connection whose command caused the event; 0 if none. */
   readonly connection: number;
-  /** Undefined if the key is longer than KEY_MAX. */
+  /** Undefined if the key is longer than KEY_MAX, or the note stands for events that a script had too many of. */
   readonly key: Uint8Array | undefined;
 }
 

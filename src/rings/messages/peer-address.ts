@@ -26,11 +26,10 @@ export interface Peer {
 
 /** The most copies of a key in a cluster that spreads its keys over groups. */
 export const REPLICAS_MAX = 5;
-/**
- * Stored format of `replicas all`. An earlier release takes it for the size of a group that never fills up, so it does
- * not split the cluster either, and no feature level is needed.
- */
+/** Stored format of `replicas all`: the size of a group that never fills up. */
 export const ALL_REPLICAS = 1000;
+/** The copies of each key in a cluster that is founded without `replicas`. */
+export const DEFAULT_REPLICAS = 3;
 
 /** Two nodes that both have keys must share one. */
 export interface PeerSecrets {

@@ -51,6 +51,7 @@ export interface RegisterReplies {
 /** Whether this node's shards have no key in the leaderless database. Only then may the cluster begin to use it. */
 export interface RegistersAllowed {
   readonly type: 'registers-allowed';
+  readonly isAllowed: boolean;
 }
 
 /** Part of ConsensusStatus. The field names are public JSON. */
@@ -68,4 +69,9 @@ export interface PaxosStatus extends Readonly<PaxosCounters> {
   readonly memoryBytes: number;
   readonly diskBytes: number;
   readonly syncs: number;
+}
+
+/** Whether a quorum may need `node`. That outlasts its removal from the Raft group, until the others have all keys. */
+export function isAcceptor(paxos: PaxosStatus | undefined, node: string): boolean {
+  return paxos !== undefined && (paxos.acceptors.includes(node) || paxos.nextAcceptors.includes(node));
 }

@@ -19,8 +19,9 @@ import {
   REPLY_REFERENCES,
 } from '../../engine/layout/reply.js';
 
+/** Records lie in the areas before the heap. */
 interface Memory {
-  readonly unsigned: Uint32Array;
+  readonly low: { readonly unsigned: Uint32Array; readonly halves: Uint16Array };
 }
 
 /** A shard, as the calling thread knows it. */
@@ -47,16 +48,16 @@ interface RecordReference<K> {
 const NONE: readonly never[] = [];
 
 /** The address after the payload, which begins at `record + REPLY_HEADER`. */
-export function payloadEnd({ unsigned }: Memory, record: number): number {
+export function payloadEnd({ low: { unsigned } }: Memory, record: number): number {
   return record + REPLY_HEADER + (unsigned[(record + REPLY_BYTES) >> 2] as number);
 }
 
-export function referenceCount({ unsigned }: Memory, record: number): number {
+export function referenceCount({ low: { unsigned } }: Memory, record: number): number {
   return unsigned[(record + REPLY_REFERENCES) >> 2] as number;
 }
 
 /** Whether no further record follows for the record's batch or command. */
-export function isLastRecord({ halves }: { readonly halves: Uint16Array }, record: number): boolean {
+export function isLastRecord({ low: { halves } }: Memory, record: number): boolean {
   return ((halves[(record + REPLY_FLAGS) >> 1] as number) & REPLY_LAST) !== 0;
 }
 
@@ -65,7 +66,7 @@ export function readReferences<K extends Keeper>(keeper: K, record: number): rea
   const { engine } = keeper;
   const count = referenceCount(engine, record);
   if (count === 0) return NONE;
-  const { unsigned } = engine;
+  const { unsigned } = engine.low;
   const first = (payloadEnd(engine, record) + 7) & ~7;
   const references: RecordReference<K>[] = [];
   for (let i = count - 1; i >= 0; i--) {

@@ -1,6 +1,6 @@
 /**
  * An entry records its writer's `proto-max-bulk-len`, which decides whether APPEND and its like succeed. It stands in a
- * field that earlier releases leave 0 and do not read: each node then goes by its own option. Entries of transactions
+ * field that is 0 in older logs: each node then goes by its own option. Entries of transactions
  * and scripts have it in their SETTINGS (transactions/logged/units-entry.ts).
  */
 import { BATCH_AHEAD, FRAME_HASH } from '../../engine/layout/batch.js';

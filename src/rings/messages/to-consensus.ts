@@ -79,6 +79,21 @@ interface ShardMoved {
   readonly memory: object;
 }
 
+/** The acceptor has moved to `memory`. */
+interface AcceptorMoved {
+  readonly type: 'acceptor-moved';
+  /** A WebAssembly.Memory. */
+  readonly memory: object;
+}
+
+/** Move to `memory`, while no shard reads the old one. An `admin-result` follows, with an error if that has failed. */
+interface MoveRequest {
+  readonly type: 'move';
+  readonly number: number;
+  /** A WebAssembly.Memory. */
+  readonly memory: object;
+}
+
 /** New thresholds for automatic snapshots (consensus/compaction/parts.ts). */
 interface SnapshotLimits {
   readonly type: 'snapshot-limits';
@@ -228,6 +243,8 @@ export type ToConsensus =
   | Halt
   | HoldShard
   | ShardMoved
+  | AcceptorMoved
+  | MoveRequest
   | SnapshotLimits
   | WaitRequest
   | CutWanted

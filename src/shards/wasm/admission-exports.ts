@@ -19,7 +19,7 @@ export interface GrowthExports {
   valueBound(shard: number, keyHash: number): number;
   mayChargeCopies(copies: number): number;
   chargeCopies(copies: number): number;
-  boundCode(bytes: number): number;
+  sizeCode(bytes: number): number;
   /** Shard, without ownership: its data if no keys shared their values. */
   unsharedBytes(): number;
   /** Shard, without ownership: an upper bound on the bytes that one value has outside its item. */

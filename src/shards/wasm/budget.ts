@@ -25,13 +25,6 @@ export interface BudgetExports {
   plainCopyBytes(): number;
   /** Without ownership: see engine/snapshot/overdraft.ts. */
   compressesToLoad(): number;
-  /**
-   * Without ownership: tells the shard which kinds of values not to compress, as PLAIN_... bits, or 0 for none. A leader
-   * names those that a member of an earlier release cannot compress, so that it keeps no more data than fits there.
-   */
-  keepPlain(kinds: number): void;
-  /** Without ownership: the bytes saved on values of those kinds that are already compressed. That member saves none. */
-  savedOnlyHere(): number;
   /** Without ownership: see engine/compression/serving.ts. */
   setBehind(isBehind: boolean): void;
   /** See engine/compression/schedule.ts. Only `compressWhileIdle` needs ownership. */

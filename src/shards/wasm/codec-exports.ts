@@ -2,6 +2,11 @@
 
 export interface CodecExports {
   // RDB codec, in a memory of its own (snapshot/rdb/).
+  /**
+   * The address of an area (CODEC_...) with at least `bytes`. If the area has to move for that, only its first `kept`
+   * bytes come along. Throws if out of memory, as any function of the codec may.
+   */
+  codecArea(area: number, bytes: number, kept: number): number;
   /** Resets the codec for a new file. */
   initCodec(): void;
   /** Input address at which the last call stopped. */
@@ -47,16 +52,24 @@ export interface CodecExports {
   countPart(record: number): void;
   encodePart(record: number, to: number): number;
   /** Like `encodeRecords`, but only updates the digest. */
-  digestRecords(from: number, end: number): void;
+  digestRecords(from: number, end: number, to: number): void;
   /** Starts the digest of a record whose value follows in chunks. */
   digestLong(record: number): void;
   /** Adds a chunk of that value. All but the last must be a multiple of 8 bytes. */
   digestPiece(at: number, length: number, isLast: number): void;
   /**
    * Converts records to requests. `value`: a lone record's separate value, or 0.
-   * `isPlain`: strings get only their value and expiry.
+   * `isPlain`: strings get only their value and expiry. `hasTransactions`: the requests may use MULTI, except in
+   * the database `leaderless`, which is -1 if there is none.
    */
-  writeRequests(from: number, end: number, to: number, value: number, isPlain: boolean): number;
+  writeRequests(
+    from: number,
+    end: number,
+    value: number,
+    isPlain: boolean,
+    hasTransactions: boolean,
+    leaderless: number,
+  ): number;
   /** Number of requests that `writeRequests` wrote, including SELECTs. */
   requestCount(): number;
   /** Number of keys that those requests set. */
@@ -71,8 +84,8 @@ export interface CodecExports {
   setRoom(shard: number, from: number, end: number): void;
   /** End of the records in a shard's buffer. */
   roomEnd(shard: number): number;
-  /** Continues a value's hash with a decoded record, which it changes. Fields' expiry times count modulo `period`. */
-  fingerprintRecord(hash: bigint, record: number, value: number, period: number): bigint;
+  /** Continues a value's hash with a decoded record, which it changes. */
+  fingerprintRecord(hash: bigint, record: number, value: number): bigint;
   /** Number of skipped values of an RDB type. */
   passedValues(type: number): number;
   /** Number of keys skipped as expired. */

@@ -45,6 +45,16 @@ export interface MemoryViews {
   readonly view: DataView;
 }
 
+/** An engine, whose fastest views depend on the address. */
+export interface Growing {
+  viewsUpTo(end: number): MemoryViews;
+}
+
+/** `copyBetween` for any addresses of two engines. */
+export function copyAcross(to: Growing, at: number, from: Growing, start: number, length: number): void {
+  copyBetween(to.viewsUpTo(at + length), at, from.viewsUpTo(start + length), start, length);
+}
+
 /** Like `copyBytes`, but a short copy allocates nothing. */
 export function copyBetween(to: MemoryViews, at: number, from: MemoryViews, start: number, length: number): void {
   if (length >= FILL_MISALIGNED) {

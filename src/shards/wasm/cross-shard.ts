@@ -1,11 +1,11 @@
 /** The engine's imports and exports for cross-shard commands (engine/lend). */
-import type { MemoryViews } from './copy.js';
+import type { Growing } from './copy.js';
 
 /** Connects an engine to the other shards of the running command. Addresses arrive signed. */
 export interface ShardLinks {
   callShard(shard: number, task: number, a: number, b: number, c: number): number;
   /** Copies into `memory`, which is the caller's. */
-  copyFrom(memory: MemoryViews, to: number, shard: number, from: number, bytes: number): void;
+  copyFrom(memory: Growing, to: number, shard: number, from: number, bytes: number): void;
 }
 
 /** A part is one shard's state of the command. */

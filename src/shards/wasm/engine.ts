@@ -5,9 +5,9 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import { RUNTIME } from '../../base/system/runtime.js';
+import { bufferOf, lacksMemory } from '../../base/system/growing-memory.js';
 import type { DiskPort } from '../../disk/port.js';
-import { MEMORY_PAGES, PAGES, SMALL_MEMORY_PAGES } from '../../engine/layout/memory.js';
+import { HEAP, PAGE, PAGES } from '../../engine/layout/memory.js';
 import type { BudgetAccount } from '../../rings/budget.js';
 import type { GrowthExports, GrowthImports } from './admission-exports.js';
 import type { BinExports } from './bins.js';
@@ -16,6 +16,7 @@ import type { CodecExports } from './codec-exports.js';
 import { copyBytes } from './copy.js';
 import type { CrossShardExports, ShardLinks } from './cross-shard.js';
 import { type DiskExports, diskImports } from './disk.js';
+import { growTo, SPARE_BESIDE_DATA } from './memory.js';
 import type { PlacementExports } from './placement.js';
 import type { TransactionExports } from './transactions.js';
 import type { UnitExports } from './units.js';
@@ -54,6 +55,8 @@ export interface EngineExports
   /** Sets the feature level (commands/levels.ts). No log entry may be running. */
   setLevel(level: number): void;
   levelOfRdbType(type: number): number;
+  /** How often the memory could not grow. It needs no lock. */
+  refusedGrowths(): number;
 
   // Allocation for the host.
   /** Initializes a memory that serves only as a heap. */
@@ -62,6 +65,8 @@ export interface EngineExports
   takeRoom(bytes: number): number;
   /** Frees a block. */
   giveRoom(room: number): void;
+  /** Shortens the heap by the free pages at its end. */
+  trimHeap(): void;
 
   // Shard: setup.
   /** Initializes the memory as an empty shard, discarding its data. */
@@ -199,6 +204,8 @@ export interface EngineExports
   usedPages(): number;
   /** Size of the heap, including its free runs. */
   heapPages(): number;
+  /** With a log: the bytes of data that fit since the system has refused more memory, or else Infinity. */
+  committedCapacity(): number;
   /** Bytes of a logical database's keys, values and index. */
   bytesIn(database: number): number;
   /** Number of keys in a logical database. */
@@ -339,12 +346,24 @@ export type OnNote = (event: number, database: number, key: number, keyBytes: nu
 
 const micros = (): number => performance.now() * 1000;
 
-export class Engine {
+/** Views of a memory from its first byte on. */
+export interface Views {
+  readonly bytes: Uint8Array;
+  readonly words: Int32Array;
+  readonly unsigned: Uint32Array;
+  readonly halves: Uint16Array;
+  readonly view: DataView;
+}
+
+/** Its own views grow with the memory, which makes them slower than those of `low` (base/system/growing-memory.ts). */
+export class Engine implements Views {
   readonly #module: WebAssembly.Module;
+  #lowBytes = HEAP;
+  readonly #followers: (() => void)[] = [];
   readonly account: BudgetAccount | undefined;
   /** Set for a shard with a disk cache. */
   readonly disk: DiskPort | undefined;
-  // `use` replaces these together when a shard moves to a new memory.
+  // `use` replaces these together when the engine moves to a new memory.
   memory!: WebAssembly.Memory;
   exports!: EngineExports;
   bytes!: Uint8Array;
@@ -354,6 +373,11 @@ export class Engine {
   view!: DataView;
   /** The areas before the page table, for conversions from and to strings. */
   fixed!: Buffer;
+  /**
+   * Fast views of the areas before the heap. In the acceptor's memory they also have the connections' records, the read
+   * buffer and the staging areas. Any other address may be beyond their end.
+   */
+  low!: Views;
   onNote: OnNote | undefined;
   /** Without it, signals are notes like others. */
   onSignal: OnSignal | undefined;
@@ -375,7 +399,7 @@ export class Engine {
     this.use(memory);
   }
 
-  /** Switches to `memory`. Callers must recreate anything derived from the old views. */
+  /** Switches to `memory`. Callers must recreate anything derived from the old views that does not `follow`. */
   use(memory: WebAssembly.Memory): void {
     this.memory = memory;
     const note: OnNote = (event, database, key, keyBytes, connection) =>
@@ -397,8 +421,13 @@ export class Engine {
       bytesInFlight: () => (this.growth as GrowthImports).bytesInFlight(),
     };
     const lostWrite = (): void => this.onLostWrite?.();
+    const buffer = bufferOf(memory);
     const env = {
       memory,
+      addressPages: buffer.maxByteLength / PAGE,
+      commitPages: (pages: number, isShard: number): boolean =>
+        growTo(memory, pages * PAGE, isShard === 0 ? undefined : SPARE_BESIDE_DATA),
+      lacksMemory,
       lostWrite,
       ...callbacks,
       ...growth,
@@ -407,13 +436,36 @@ export class Engine {
     };
     const instance = new WebAssembly.Instance(this.#module, { env });
     this.exports = instance.exports as unknown as EngineExports;
-    // A memory has its full size from the beginning, so these never go stale.
-    this.bytes = new Uint8Array(memory.buffer);
-    this.words = new Int32Array(memory.buffer);
-    this.unsigned = new Uint32Array(memory.buffer);
-    this.fixed = Buffer.from(memory.buffer, 0, PAGES);
-    this.view = new DataView(memory.buffer);
-    this.halves = new Uint16Array(memory.buffer);
+    this.bytes = new Uint8Array(buffer);
+    this.words = new Int32Array(buffer);
+    this.unsigned = new Uint32Array(buffer);
+    this.view = new DataView(buffer);
+    this.halves = new Uint16Array(buffer);
+    this.fixed = Buffer.from(buffer, 0, PAGES);
+    this.low = fixedViews(buffer, Math.min(this.#lowBytes, buffer.byteLength));
+    for (const attach of this.#followers) attach();
+  }
+
+  /** Calls `attach` now and after each `use`. An object that keeps a view must, and is kept as long as the engine. */
+  follow(attach: () => void): void {
+    this.#followers.push(attach);
+    attach();
+  }
+
+  /** Extends `low` to the memory's present size. */
+  extendLow(): void {
+    this.#lowBytes = this.bytes.length;
+    this.use(this.memory);
+  }
+
+  /** The fastest views that have the addresses before `end`. */
+  viewsUpTo(end: number): Views {
+    return end <= this.low.bytes.length ? this.low : this;
+  }
+
+  /** The 32-bit word at any aligned address, at the speed of `low` if that has it. */
+  wordAt(address: number): number {
+    return (this.low.words[address >>> 2] ?? this.words[address >>> 2]) as number;
   }
 
   get hashKey(): HashKey {
@@ -421,15 +473,14 @@ export class Engine {
   }
 }
 
-/** Reserves 4 GiB of address space (128 MiB if small), or throws a RangeError. Untouched pages cost nothing. */
-export function reserveMemory(isSmall = false): WebAssembly.Memory {
-  const pages = isSmall ? SMALL_MEMORY_PAGES : MEMORY_PAGES;
-  // In Bun, growing by so much takes seconds.
-  if (RUNTIME !== 'Node.js') return new WebAssembly.Memory({ initial: pages, maximum: pages, shared: true });
-  // Node.js 26 takes a large initial size for memory pressure, and collects all garbage at once.
-  const memory = new WebAssembly.Memory({ initial: 0, maximum: pages, shared: true });
-  memory.grow(pages);
-  return memory;
+function fixedViews(buffer: SharedArrayBuffer, length: number): Views {
+  return {
+    bytes: new Uint8Array(buffer, 0, length),
+    words: new Int32Array(buffer, 0, length / 4),
+    unsigned: new Uint32Array(buffer, 0, length / 4),
+    halves: new Uint16Array(buffer, 0, length / 2),
+    view: new DataView(buffer, 0, length),
+  };
 }
 
 /** Only the checked build of the engine has assertions. */

@@ -4,6 +4,7 @@
  *
  *   batch   header | u32 memory | u32 address of the frame | u32 bytes of the frame | spare, so that a frame fits
  */
+import { bufferOf } from '../../base/system/growing-memory.js';
 import { engineCommandId } from '../../config/commands/numbers.js';
 import {
   BATCH_FLAGS,
@@ -49,7 +50,7 @@ export class Loader {
 
   constructor(engine: Engine, memories: readonly (WebAssembly.Memory | undefined)[]) {
     this.#engine = engine;
-    this.#memories = memories.map((memory) => memory && new Uint8Array(memory.buffer));
+    this.#memories = memories.map((memory) => memory && new Uint8Array(bufferOf(memory)));
   }
 
   /**

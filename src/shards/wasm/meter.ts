@@ -52,14 +52,14 @@ export class Meter {
     this.#engine = engine;
     this.#threshold = threshold;
     this.#onSlow = onSlow;
-    this.#samples = new Float64Array(engine.memory.buffer, STATS + STAT_SAMPLES);
+    this.#samples = new Float64Array(engine.memory.buffer, STATS + STAT_SAMPLES, (COMMAND_MAX * STAT_SAMPLE_ENTRY) / 8);
     this.#busy = new Float64Array(engine.memory.buffer, STATS + STAT_BUSY, 1);
-    this.#applyMicros = applyMicros(engine.words);
+    this.#applyMicros = applyMicros(engine.low.words);
   }
 
   /** See `EngineExports.execute`. */
   execute(batches: number, end: number, area: number, areaEnd: number, nowMs: number): number {
-    const isLogged = ((this.#engine.bytes[batches + BATCH_FLAGS] as number) & BATCH_LOGGED) !== 0;
+    const isLogged = ((this.#engine.low.bytes[batches + BATCH_FLAGS] as number) & BATCH_LOGGED) !== 0;
     const before = this.#busy[0] as number;
     this.#lapStart = performance.now();
     const threshold = this.#threshold();
@@ -86,7 +86,7 @@ export class Meter {
 
   /** Whether the first command has not been timed recently. This gives rare commands samples too. */
   #isDue(batches: number): boolean {
-    const timedAt = this.#timedAt[this.#engine.halves[(batches + BATCH_HEADER + FRAME_COMMAND) >> 1] as number];
+    const timedAt = this.#timedAt[this.#engine.low.halves[(batches + BATCH_HEADER + FRAME_COMMAND) >> 1] as number];
     return timedAt !== undefined && this.#lapStart - timedAt >= TIME_AGAIN_MS;
   }
 
@@ -98,7 +98,8 @@ export class Meter {
   }
 
   #executeAll(batches: number, end: number, area: number, areaEnd: number, nowMs: number, threshold: number): number {
-    const { exports, halves, unsigned } = this.#engine;
+    const { exports } = this.#engine;
+    const { halves, unsigned } = this.#engine.low;
     const written = exports.execute(batches, end, area, areaEnd, nowMs);
     const micros = this.#lap();
     this.#busy[0] = (this.#busy[0] as number) + micros;
@@ -126,7 +127,8 @@ export class Meter {
     threshold: number,
     frames: number,
   ): number {
-    const { exports, unsigned } = this.#engine;
+    const { exports } = this.#engine;
+    const { unsigned } = this.#engine.low;
     exports.setSingle(1);
     let written = 0;
     let at = batches;
@@ -152,13 +154,13 @@ export class Meter {
 
   #note(frame: number, micros: number): void {
     this.#busy[0] = (this.#busy[0] as number) + micros;
-    const command = this.#engine.halves[(frame + FRAME_COMMAND) >> 1] as number;
+    const command = this.#engine.wordAt(frame + FRAME_COMMAND) & 0xffff;
     this.#timedAt[command] = this.#lapStart;
     const entry = (command * STAT_SAMPLE_ENTRY) >> 3;
     this.#samples[entry] = (this.#samples[entry] as number) + 1;
     this.#samples[entry + 1] = (this.#samples[entry + 1] as number) + micros;
     const bucket = micros < 1 ? 0 : Math.min(Math.ceil(Math.log2(micros)) + 1, STAT_SAMPLE_BUCKETS - 1);
     const at = ((STATS + STAT_SAMPLES + command * STAT_SAMPLE_ENTRY + 16) >> 2) + bucket;
-    this.#engine.unsigned[at] = (this.#engine.unsigned[at] as number) + 1;
+    this.#engine.low.unsigned[at] = (this.#engine.low.unsigned[at] as number) + 1;
   }
 }

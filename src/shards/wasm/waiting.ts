@@ -28,7 +28,7 @@ export interface WaitRequest {
   readonly fixes: Uint32Array | undefined;
 }
 
-/** Call right after the last step of a cross-shard command, with its home's memory. */
+/** Call right after the last step of a cross-shard command, with its home's memory. A long list of fixes is in its heap. */
 export function readWaitRequest(view: DataView, unsigned: Uint32Array): WaitRequest | undefined {
   const timeoutMs = view.getFloat64(WAITS + ATTEMPT_TIMEOUT, true);
   if (timeoutMs < 0) return undefined;

@@ -36,8 +36,6 @@ export function prepareYoungLimit(): () => void {
   if (!isKnown || USERS_FLAG.test([...process.execArgv, process.env.NODE_OPTIONS].join(' '))) return () => {};
   const count = new Int32Array(new SharedArrayBuffer(4)).fill(1);
   setEnvironmentData(COUNT, count);
-  // Up to Node.js 22, each new thread resets the flag.
-  process.on('worker', (worker) => worker.once('online', () => add(count, 0)));
   return () => {
     add(count, -1);
     growYoungIfCostly();

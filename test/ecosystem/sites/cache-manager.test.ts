@@ -1,7 +1,8 @@
 /** Pages in cache-manager, with Keyv's own adapter for Redis. */
 import { randomUUID } from 'node:crypto';
-import { createKeyv } from '@keyv/redis';
+import KeyvRedis from '@keyv/redis';
 import { createCache } from 'cache-manager';
+import { Keyv } from 'keyv';
 import { expect, it } from 'vitest';
 import { closing, range } from '../library.js';
 import { checkDeploy, LONG, type User } from './deploy.js';
@@ -10,10 +11,11 @@ const PARTS = range(20).map((i) => `part:${i}`);
 const DISCONNECTED = /Socket closed unexpectedly|ECONNRESET|EPIPE/;
 
 function open(port: number, namespace: string) {
-  const keyv = createKeyv(`redis://127.0.0.1:${port}`, { namespace });
+  const store = new KeyvRedis(`redis://127.0.0.1:${port}`);
+  const keyv = new Keyv({ store, namespace });
   const errors: Error[] = [];
   keyv.on('error', (error) => errors.push(error));
-  const cache = closing(createCache({ stores: [keyv], ttl: 3_600_000 }), () => keyv.store.disconnect(true));
+  const cache = closing(createCache({ stores: [keyv], ttl: 3_600_000 }), () => store.disconnect(true));
   /** Keyv swallows errors. Any fails the test, except the end of a connection, which a node's exit must cause. */
   function wasDisconnected(): boolean {
     expect(errors.filter(({ message }) => !DISCONNECTED.test(message))).toEqual([]);

@@ -80,7 +80,8 @@ async function converse(wire: Wire, random: Random, isUpstash: boolean): Promise
   // At a malformed request, `node:http` drops whichever responses it has not sent yet. So there must be none.
   await wire.statuses(before + requests.length);
   const start = isUpstash ? 'GET /get/a' : 'GET /v1/keys/a';
-  const odd = withOddHead(random, requestText(start, [LOGIN]));
+  // Only a plain connection stays open after an offer to upgrade.
+  const odd = withOddHead(random, requestText(start, [LOGIN])).replace('Upgrade: h2c', 'Other: h2c');
   await sendCut(wire, random, [odd]);
   await wire.statuses(before + requests.length + 1);
   await wire.send(requestText(start, [LOGIN, 'Connection: close'])).statuses();

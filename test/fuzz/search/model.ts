@@ -153,10 +153,9 @@ export class Candidate {
   readonly distances: (number | undefined)[] = [];
   readonly #fields: readonly Field[];
   readonly #probes: readonly Probe[];
-  /** Without it, words are counted. */
-  readonly #relevance: Relevance | undefined;
+  readonly #relevance: Relevance;
 
-  constructor({ fields }: Definition, document: Document, probes: readonly Probe[], relevance?: Relevance) {
+  constructor({ fields }: Definition, document: Document, probes: readonly Probe[], relevance: Relevance) {
     this.#relevance = relevance;
     this.document = document;
     this.#fields = fields;
@@ -215,17 +214,15 @@ export class Candidate {
         if (distance !== undefined && distance <= query.radius) this.distances[query.probe] = distance;
         return this.distances[query.probe] !== undefined;
       }
-      default: {
-        const count = sumOf(query.fields.map((field) => this.#countIn(field, query)));
-        return count === undefined ? undefined : (this.#relevance?.of(this.document, query) ?? count);
-      }
+      default:
+        return query.fields.some((field) => this.#has(field, query))
+          ? this.#relevance.of(this.document, query)
+          : undefined;
     }
   }
 
-  #countIn(position: number, query: WordQuery): number | undefined {
-    const field = this.#fields[position] as Field;
-    const { length } = this.valuesOf(position).terms.flatMap((terms) => terms.filter(termTest(field, query)));
-    return length === 0 ? undefined : length * (field.type === 'TEXT' ? field.weight : 0);
+  #has(position: number, query: WordQuery): boolean {
+    return this.valuesOf(position).terms.some((terms) => terms.some(termTest(this.#fields[position] as Field, query)));
   }
 }
 

@@ -91,7 +91,7 @@ export class Request {
 
   #ordered(documents: readonly Document[]): Ranked[] {
     const { query, probes, nearest } = this.#drawn;
-    const relevance = this.#scorer || this.#hasScores ? new Relevance(this.#definition, documents) : undefined;
+    const relevance = new Relevance(this.#definition, documents);
     let found = documents.flatMap((document): Ranked[] => {
       const candidate = new Candidate(this.#definition, document, probes, relevance);
       const rank = document.values && candidate.score(query);

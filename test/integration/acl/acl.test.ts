@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterEach, describe, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
-import { RawClient } from '../../support/raw-client.js';
+import { plain, RawClient } from '../../support/raw-client.js';
 import { TextClient } from '../../support/text-client.js';
 import { UdpClient } from '../../support/udp-client.js';
 
@@ -253,12 +253,55 @@ describe('files', () => {
     expect(readFileSync(path, 'utf8').trimEnd().split('\n')).toEqual(list);
     expect(await admin.call('ACL', 'SETUSER', 'carol')).toBe('OK');
     expect(await alice.call('ACL', 'LOAD')).toBe('OK');
-    expect(await alice.closed()).toEqual([]);
-    expect(await admin.call('ACL', 'LIST')).toEqual(list);
+    expect(await alice.call('ACL', 'LIST')).toEqual(list);
 
     writeFileSync(path, 'user a on\nuser a off\n');
     expect(await admin.call('ACL', 'LOAD')).toContain("Duplicate user 'a' found on line 2");
     expect(await admin.call('ACL', 'LIST')).toEqual(list);
+  });
+
+  it('ACL LOAD closes only the clients of deleted users and of forbidden channels, and applies new rules at once', async () => {
+    const path = join(folder(), 'users.acl');
+    const write = (rules: Record<string, string>) =>
+      writeFileSync(
+        path,
+        Object.entries(rules)
+          .map(([name, own]) => `user ${name} on >pw +@all ${own}\n`)
+          .join(''),
+      );
+    write({ same: '~* &*', changed: '~* &*', deleted: '~*' });
+    const server = await start({ aclfile: path });
+    const as = (name: string) => open(server, name, 'pw');
+    const [worker, listener, limited, cutOff, deleted] = [
+      await as('same'),
+      await as('same'),
+      await as('changed'),
+      await as('changed'),
+      await as('deleted'),
+    ];
+    const job = worker.call('BLPOP', 'jobs', 0);
+    for (const client of [listener, cutOff]) await client.call('SUBSCRIBE', 'news');
+    write({ same: '~* &*', changed: '~own:*', added: '~*' });
+    expect(await limited.call('ACL', 'LOAD')).toBe('OK');
+    expect([await cutOff.closed(), await deleted.closed()]).toEqual([[], []]);
+    expect([await limited.call('SET', 'own:1', 1), await limited.call('GET', 'jobs')]).toEqual(['OK', NO_KEY]);
+    expect(await (await as('added')).call('RPUSH', 'jobs', 'one')).toBe(1);
+    expect(await job).toEqual(['jobs', 'one']);
+    expect(await (await as('same')).call('PUBLISH', 'news', 'hello')).toBe(1);
+  });
+
+  it('requirepass holds beside an ACL file, and is never overridden by nopass', async () => {
+    const path = join(folder(), 'users.acl');
+    writeFileSync(path, 'user alice on >pw ~* +@all\n');
+    const options = { aclfile: path, requirepass: 'secret' };
+    const server = await start(options);
+    const admin = await open(server, 'secret');
+    expect(await admin.call('ACL', 'LOAD')).toBe('OK');
+    writeFileSync(path, 'user default on nopass ~* +@all\n');
+    expect(await admin.call('ACL', 'LOAD')).toContain('requirepass is set');
+    expect(await (await open(server)).call('GET', 'a')).toMatch(/^-NOAUTH/);
+    await expect(start(options)).rejects.toThrow('requirepass is set');
+    await expect(start({ user: 'default on nopass', requirepass: 'secret' })).rejects.toThrow('requirepass is set');
   });
 
   it('ACL LOAD and ACL SAVE fail without an ACL file', async () => {
@@ -266,6 +309,17 @@ describe('files', () => {
     for (const word of ['LOAD', 'SAVE'])
       expect(await client.call('ACL', word)).toContain('not configured to use an ACL file');
   });
+});
+
+it('broadcast tracking names only the keys that the user may read', async () => {
+  const server = await start({ user: 'alice on >pw +@all ~own:* %W~inbox:* (+get %R~shared:*)' });
+  const [alice, admin] = [await open(server, 'alice', 'pw'), await open(server)];
+  await alice.call('HELLO', 3);
+  expect(await alice.call('CLIENT', 'TRACKING', 'ON', 'BCAST')).toBe('OK');
+  for (const key of ['other:1', 'inbox:1', 'own:1']) await admin.call('SET', key, 1);
+  expect(plain(await alice.reply())).toEqual(['invalidate', ['own:1']]);
+  await admin.call('MSET', 'other:2', 1, 'shared:1', 1);
+  expect(plain(await alice.reply())).toEqual(['invalidate', ['shared:1']]);
 });
 
 it('the in-process client may do everything', async () => {

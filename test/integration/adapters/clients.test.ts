@@ -115,8 +115,9 @@ describe.each(Object.entries(LIBRARIES))('%s', (_, kinds) => {
     }
 
     const semantic = createSemanticCache(client, { ...options, name: 'n', dimensions: 2, metric: 'l2', distance: 1 });
-    const scope = { scope: 'ö', ttl: '1h' };
-    const answerAll = (x: number) => Promise.all([0, 10, 20].map((y) => semantic.cached([x, y], scope, () => x + y)));
+    const scope = { scope: 'ö' };
+    const answerAll = (x: number) =>
+      Promise.all([0, 10, 20].map((y) => semantic.cached([x, y], { ...scope, ttl: '1h' }, () => x + y)));
     expect([await answerAll(0), await answerAll(0.5)]).toEqual(Array(2).fill([0, 10, 20]));
     expect(await semantic.find([0.5, 10], scope)).toEqual({ value: 10, distance: 0.25 });
     expect(await semantic.forget([0.5, 10], scope)).toBe(1);
@@ -127,7 +128,7 @@ describe.each(Object.entries(LIBRARIES))('%s', (_, kinds) => {
     await keyv.setMany([...keys, 'gone'].map((key) => ({ key, value: key })));
     expect([await keyv.delete('gone'), await keyv.has('gone'), await keyv.get(keys)]).toEqual([true, false, keys]);
     const seen: string[] = [];
-    for await (const [key] of keyv.iterator?.(undefined) ?? []) seen.push(key);
+    for await (const [key] of keyv.iterator()) seen.push(key);
     expect(seen.sort()).toEqual(keys);
     await keyv.clear();
     expect([await keyv.hasMany(keys), onError.mock.calls]).toEqual([Array(4).fill(false), []]);

@@ -194,7 +194,7 @@ class Workload {
   /** Keyv loads without a lease, so a namespace has one user. It reads its last write or nothing, whatever has failed. */
   #keyvUser(client: RedisClient, namespace: string): () => Promise<void> {
     const store = new KeyvStore(client, { ...OPTIONS, tags: (key) => [namespace + key] });
-    const [keyv, model] = [new Keyv({ store, namespace }), new Map<string, number>()];
+    const [keyv, model] = [new Keyv({ store, namespace }).on('error', () => {}), new Map<string, number>()];
     let version = 0;
     const read = async (key: string) => {
       const value = await keyv.get(key);

@@ -1,9 +1,7 @@
-/** A caller's mistake is no outage, an outage is no mistake, and a user with the permissions of a release keeps its hits. */
-import { Keyv } from 'keyv';
+/** A caller's mistake is no outage, an outage is no mistake, and a missing permission is reported. */
 import { createCache, KeyvStore } from 'ringshard/cache';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import { CLIENTS, ioredisAt, PATIENT } from '../../support/adapters.js';
-import { useCluster } from '../../support/cluster/use-cluster.js';
 import { useEmbeddedServer } from '../../support/embedded-server.js';
 import { sleep } from '../../support/wait.js';
 
@@ -70,38 +68,35 @@ it.each([undefined, 'ERR upstream has failed', 'LOADING not yet'])('the error %s
   expect(await cache.get('k')).toBeUndefined();
 });
 
-describe.each([8, 9])('at feature level %i, a user with the commands of the first release', (level) => {
-  const { cluster } = useCluster(1, { 'max-feature-level': level, appendfsync: 'no' });
+describe('a restricted user', () => {
+  /** As the manual lists them. */
+  const NEEDED =
+    '+cache.get +cache.lease +cache.set +cache.release +cache.tags +cache.invalidate +cache.stale +exists +pexpiretime +unlink';
 
-  async function userWith(rules: string) {
-    const { ports } = await cluster().leader();
-    await ioredisAt(ports.client).call('ACL', ...`SETUSER app reset on >pw ~* +@connection +info ${rules}`.split(' '));
-    return ioredisAt(ports.client, { username: 'app', password: 'pw' });
+  async function adaptersFor(rules: string) {
+    await server()
+      .client()
+      .call('ACL', ...`SETUSER app reset on >pw ~* +@connection +info ${rules}`.split(' '));
+    const [redis, onError] = [ioredisAt(server().port, { username: 'app', password: 'pw' }), vi.fn()];
+    const options = { ...PATIENT, onError };
+    const errors = () => onError.mock.calls.map(String);
+    return { cache: createCache(redis, options), store: new KeyvStore(redis, options), errors };
   }
 
-  it('gets hits from Keyv', async () => {
-    const [redis, onError] = [await userWith('+get +exists +unlink +cache.set +cache.invalidate'), vi.fn()];
-    const keyv = new Keyv(new KeyvStore(redis, { ...PATIENT, onError, tags: () => ['t'] })).on('error', onError);
-    expect([await keyv.set('a', 1), await keyv.get('a'), await keyv.has('a'), await keyv.get(['a', 'b'])]).toEqual([
-      true,
-      1,
-      true,
-      [1, undefined],
-    ]);
-    await keyv.clear();
-    expect(await keyv.get('a')).toBeUndefined();
-    expect(onError.mock.calls.map(String)).toEqual([
-      expect.stringContaining("'cache.get' command (the cache does without it"),
-    ]);
-  });
-
-  it('gets hits from cached, also after a wait', async () => {
-    const redis = await userWith('+cache.get +cache.lease +cache.set +cache.release +cache.invalidate +cache.stale');
-    const cache = createCache(redis, PATIENT);
+  it('gets hits with the listed commands, also after a wait', async () => {
+    const { cache, store, errors } = await adaptersFor(NEEDED);
     const read = (value: number) => cache.cached('k', { tags: ['t'] }, () => sleep(100).then(() => value));
     expect([...(await Promise.all([read(1), read(2)])), await read(3)]).toEqual([1, 1, 1]);
     await cache.invalidate('t');
-    expect(await read(4)).toBe(4);
-    expect(cache.stats().errors).toBeLessThanOrEqual(2);
+    expect([await read(4), await store.set('k', 'v'), await store.get('k')]).toEqual([4, true, 'v']);
+    await store.clear();
+    expect([await store.get('k'), errors()]).toEqual([undefined, []]);
+  });
+
+  it('gets a miss and an error for each read without CACHE.GET', async () => {
+    const { cache, store, errors } = await adaptersFor(`${NEEDED} -cache.get +get`);
+    expect([await store.set('k', 'v'), await cache.set('k', 'v')]).toEqual([true, true]);
+    expect([await store.get('k'), await store.get('k'), await cache.get('k')]).toEqual(Array(3).fill(undefined));
+    expect(errors()).toEqual(Array(3).fill(expect.stringMatching(/NOPERM .*'cache.get'/)));
   });
 });

@@ -50,19 +50,24 @@ describe.each([false, true])('get, set and delete (local: %s)', (local) => {
     expect(await cache.get('k')).toBe(method === 'set' ? 'new' : undefined);
   });
 
-  it('leave no old value if the new one cannot be stored', async () => {
-    const cache = cacheWith({ local });
+  it('keep the old value and reject if the new one is refused', async () => {
+    const cache = cacheWith({ local, onError: () => {} });
+    const refusedAt = (command: string) => () => {
+      server().faults.failNext('OOM command not allowed', { command });
+      return cache.set('k', 'new', { tags: ['that the old value lacks'] });
+    };
     const failing = [
-      () => cache.set('k', undefined),
-      () => cache.set('k', 1n),
-      () => {
-        server().faults.failNext('OOM command not allowed', { command: 'cache.set' });
-        return cache.set('k', 'new');
-      },
-      () => cache.set('k', 'new', { tags: ['x'.repeat(1001)] }).catch(() => false),
+      () => cache.set('k', { save() {} }),
+      refusedAt('cache.lease'),
+      refusedAt('cache.set'),
+      () => cache.set('k', 'new', { tags: ['x'.repeat(1001)] }),
     ];
-    for (const set of failing)
-      expect([await cache.set('k', 'old'), await set(), await cache.get('k')]).toEqual([true, false, undefined]);
+    await cache.set('k', 'old');
+    for (const set of failing) {
+      await expect(set()).rejects.toThrow();
+      expect(await cache.get('k')).toBe('old');
+    }
+    expect([await cache.set('k', undefined), await cache.get('k')]).toEqual([false, undefined]);
     await expect(cache.set('k', 1, { EX: 5 } as never)).rejects.toThrow('but got { EX }');
     await expect(cache.set('k', 1, { stale: '1h' })).rejects.toThrow('stale needs a ttl');
   });
@@ -150,7 +155,7 @@ describe('typedSerializer', () => {
   });
 
   it('replaces JSON with one load, and neither format is misread as the other', async () => {
-    const [plain, cache] = [cacheWith(), cacheWith(typed)];
+    const [plain, cache] = [cacheWith({ serializer: JSON }), cacheWith(typed)];
     await plain.set('k', [{ a: 1 }, 2]);
     const values = await Promise.all(Array.from({ length: 20 }, () => cache.cached('k', {}, () => new Date(1))));
     expect([values, cache.stats().loads]).toEqual([Array(20).fill(new Date(1)), 1]);

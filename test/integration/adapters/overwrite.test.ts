@@ -1,8 +1,8 @@
 /** `KeyvStore.set` and `cache.set` while other writers, removals and expiry come between their two steps. */
 import { createCache, KeyvStore, type RedisClient } from 'ringshard/cache';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { keepsToDeclaredKeys } from '../../../src/coordinator/transactions/runner/declared-keys.js';
 import { ioredisAt, PATIENT } from '../../support/adapters.js';
+import { useCluster } from '../../support/cluster/use-cluster.js';
 import { useEmbeddedServer } from '../../support/embedded-server.js';
 import { sleep } from '../../support/wait.js';
 
@@ -19,12 +19,12 @@ const stored = async () => JSON.parse((await call<string | null>('GET', KEY)) ??
 type Setter = (value: string, ttl?: number) => Promise<boolean>;
 
 function keyvSetter(client: RedisClient, options: object = {}): Setter {
-  const store = new KeyvStore(client, { ...PATIENT, tags: () => ['t'], ...options });
+  const store = new KeyvStore(client, { ...PATIENT, onError: () => {}, tags: () => ['t'], ...options });
   return (value, ttl) => store.set('k', `"${value}"`, ttl);
 }
 
 function cacheSetter(client: RedisClient): Setter {
-  const cache = createCache(client, PATIENT);
+  const cache = createCache(client, { ...PATIENT, onError: () => {} });
   return (value, ttl) => cache.set(KEY, value, { tags: ['t'], ...(ttl && { ttl }) });
 }
 
@@ -68,10 +68,42 @@ describe.each([
       expect(await call('CACHE.TAGS', KEY)).not.toContainEqual(expect.stringContaining('ringshard:'));
     });
 
-    it.each([`DEL ${KEY}`, 'CACHE.INVALIDATE t', 'CACHE.STALE t'])('is void after %s', async (command) => {
+    it.each([`DEL ${KEY}`, 'CACHE.INVALIDATE t'])('is void after %s', async (command) => {
       const end = await begin(setterOf, 'late');
       await call(...command.split(' '));
       expect([await end(), await stored()]).toEqual([ifOvertaken, null]);
+    });
+
+    it('is void after CACHE.STALE, also while a loader or a later write has the key', async () => {
+      const ends = [await begin(setterOf, 'a'), await begin(setterOf, 'b'), await begin(setterOf, 'c')];
+      await call('CACHE.STALE', 't');
+      expect([await ends[0]?.(), await stored()]).toEqual([ifOvertaken, old]);
+      await call('CACHE.LEASE', KEY, '60000', 't');
+      expect([await ends[1]?.(), await stored()]).toEqual([ifOvertaken, old]);
+      const endOfLater = await begin(setterOf, 'later');
+      expect([await ends[2]?.(), await stored()]).toEqual([ifOvertaken, old]);
+      expect([await endOfLater(), await call('CACHE.GET', KEY)]).toEqual([true, ['fresh', '"later"', null]]);
+    });
+
+    it('ends a load that has begun', async () => {
+      await call('CACHE.STALE', 't');
+      const [, , token] = await call<string[]>('CACHE.LEASE', KEY, '60000', 't');
+      const end = await begin(setterOf, 'new');
+      expect(await call('CACHE.SET', KEY, '"loaded"', 'LEASE', token as string)).toBeNull();
+      expect([await end(), await stored()]).toEqual([true, 'new']);
+    });
+
+    it('counts as no read', async () => {
+      await call('CONFIG', 'RESETSTAT');
+      await set('new');
+      expect(await call('INFO', 'stats')).toMatch(/keyspace_hits:0\s+keyspace_misses:0\s/);
+    });
+
+    it.each(['cache.lease', 'cache.set'])('names %s if its user lacks that, and changes nothing', async (command) => {
+      await call('ACL', 'SETUSER', 'app', 'reset', 'on', '>secret', '~*', '+@all', `-${command}`);
+      const client = ioredisAt(server().port, { username: 'app', password: 'secret' });
+      await expect(setterOf(client)('new')).rejects.toThrow(`no permissions to run the '${command}' command`);
+      expect(await call('CACHE.GET', KEY)).toEqual(old === null ? ['miss', null, null] : ['fresh', '"old"', null]);
     });
 
     it.each(['SET', 'HSET'])('is void after a plain %s, even of the same value', async (command) => {
@@ -99,23 +131,21 @@ describe.each([
   it('is void after the invalidation of a tag that the old value lacks', async () => {
     await call('SET', KEY, '"old"');
     const end = await begin(setterOf, 'late');
+    expect([await stored(), await call('CACHE.GET', KEY, 'STRICT', 't')]).toEqual(['old', ['miss', null, null, 0]]);
     await call('CACHE.INVALIDATE', 't');
     expect([await end(), await stored()]).toEqual([ifOvertaken, null]);
   });
 
-  it('sends a burst in parts, with scripts that a cluster need not run one at a time', async () => {
+  it('sends a burst in parts', async () => {
     let [running, most] = [0, 0];
-    const scripts = new Set<string>();
     const counting = (...words: string[]) => {
       most = Math.max(most, ++running);
-      scripts.add(words[1] as string);
       return call(...words).finally(() => running--);
     };
     const set = setterOf({ call: counting });
     await Promise.all(Array.from({ length: 1000 }, (_, i) => set(`${i}`)));
     expect(await stored()).toBe('999');
     expect(most).toBeLessThan(600);
-    expect([...scripts].map((source) => keepsToDeclaredKeys({ source } as never))).toEqual([true, true]);
   });
 
   it('stores its value although the old one expires between its steps', async () => {
@@ -152,39 +182,35 @@ it('a write follows a deletion that a pool delays', async () => {
   }
 });
 
-describe('without the scripts', () => {
-  async function restrictedClient(rule: string) {
-    await call('ACL', 'SETUSER', 'app', 'reset', 'on', '>secret', '~*', '+@all', rule);
-    return ioredisAt(server().port, { username: 'app', password: 'secret' });
-  }
+it('a value may have as many tags as the server allows', async () => {
+  const tags = Array.from({ length: 250 }, (_, i) => `t${i}`);
+  const cache = createCache(server().client(), PATIENT);
+  for (const value of ['a', 'b'])
+    expect([await cache.set(KEY, value, { tags }), await stored()]).toEqual([true, value]);
+});
 
-  it.each(['-eval', '-cache.entry', '-pttl'])('a KeyvStore with %s still voids a late write', async (rule) => {
-    const onError = vi.fn();
-    const client = await restrictedClient(rule);
-    const set = keyvSetter(client, { onError });
-    for (const value of ['a', 'b']) expect([await set(value), await stored()]).toEqual([true, value]);
-    const end = await begin(
-      (holding) => keyvSetter(holding, { onError }),
-      'late',
-      (...words) => client.call(...(words as [string])),
-    );
-    await set('new');
-    expect([await end(), await stored(), onError.mock.calls]).toEqual([true, 'new', []]);
-  });
+it('a turn stores only with its own token and tags, and only once', async () => {
+  const [turn, ttlMs, token] = await call<[number, number, string]>('CACHE.LEASE', KEY, 'WRITE', '60000', 't');
+  const store = (...words: string[]) => call('CACHE.SET', KEY, '1', ...words);
+  expect([turn, ttlMs > 0]).toEqual([1, true]);
+  await expect(store('TURN', '1')).rejects.toThrow('syntax error');
+  await expect(store('LEASE', token, 'TURN', '1', 'TAGS', 'other')).rejects.toThrow('each tag must have been named');
+  expect([await store('LEASE', '7', 'TURN', '1'), await store('LEASE', token, 'TURN', '2')]).toEqual([null, null]);
+  expect([await store('LEASE', token, 'TURN', '1'), await store('LEASE', token, 'TURN', '1')]).toEqual(['OK', null]);
+});
 
-  it('a cache keeps the order of its calls', async () => {
-    const cache = createCache(await restrictedClient('-eval'), PATIENT);
-    for (let round = 0; round < 2; round++) {
-      await Promise.all([cache.set(KEY, 'a'), cache.delete(KEY)]);
-      expect(await stored()).toBe(null);
+describe.each([10, 11])('with a log at feature level %i', (level) => {
+  const { cluster } = useCluster(1, { 'max-feature-level': level, appendfsync: 'no' });
+
+  it('both kinds of set replace a value, in the order of their calls', async () => {
+    const [redis, onError] = [ioredisAt((await cluster().leader()).ports.client), vi.fn()];
+    const cache = createCache(redis, { ...PATIENT, onError });
+    for (const set of [keyvSetter(redis, { onError }), (value: string) => cache.set(KEY, value)]) {
+      for (const value of ['a', 'b']) expect([await set(value), await redis.get(KEY)]).toEqual([true, `"${value}"`]);
+      await Promise.all([set('c'), set('d')]);
+      expect(await redis.get(KEY)).toBe('"d"');
     }
-    expect([await cache.set(KEY, 'b'), await stored(), cache.stats().errors]).toEqual([true, 'b', 0]);
-  });
-
-  it('a value may have as many tags as the server allows', async () => {
-    const tags = Array.from({ length: 250 }, (_, i) => `t${i}`);
-    const cache = createCache(server().client(), PATIENT);
-    for (const value of ['a', 'b'])
-      expect([await cache.set(KEY, value, { tags }), await stored()]).toEqual([true, value]);
+    await Promise.all([cache.set(KEY, 'e'), cache.delete(KEY)]);
+    expect([await redis.get(KEY), onError.mock.calls]).toEqual([null, []]);
   });
 });

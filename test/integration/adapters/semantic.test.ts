@@ -226,14 +226,7 @@ describe('the index', () => {
 it('refuses wrong arguments without asking the server', async () => {
   const connect = vi.fn();
   const create = (options: object) => createSemanticCache(connect, { ...PLANE, metric: 'cosine', ...options });
-  for (const wrong of [
-    { name: 'a:b' },
-    { name: undefined },
-    { dimensions: 0 },
-    { metric: 'L1' },
-    { distance: -1 },
-    { ttl: '1h' },
-  ])
+  for (const wrong of [{ name: 'a:b' }, { name: undefined }, { dimensions: 0 }, { metric: 'L1' }, { distance: -1 }])
     expect(() => create(wrong)).toThrow(`${Object.keys(wrong)} must`);
   const ask = (embedding: unknown, options = {}) => create({}).cached(embedding as [], { scope, ...options }, connect);
   for (const embedding of [undefined, 'ab', [1], [[1, 2]], [1, '2'], [1, Number.NaN], [1, 1e39], [0, 1e-60]])

@@ -38,13 +38,43 @@ const blocked = (count: number) =>
   waitFor(async () => (await server.client().call<string>('INFO', 'clients')).includes(`blocked_clients:${count}\r`));
 
 describe('cached', () => {
+  it.each([[['user', { id: 1 }]], [['a,b', 'c']], [['a', undefined]], [new Map()], [Promise.resolve('k')], ['\ud800']])(
+    'refuses the key %o, whose text other keys have',
+    async (key) => {
+      await expect(server.client().cached(key as string, {}, () => 1)).rejects.toThrow('expected a key');
+    },
+  );
+
+  it('tells arrays and Dates apart as keys', async () => {
+    const keys: unknown[] = [['user', 1], ['user', 2], new Date(1000), new Date(1500)];
+    for (const [i, key] of keys.entries()) expect(await server.client().cached(key as string, {}, () => i)).toBe(i);
+  });
+
+  class Money {
+    readonly #cents = 5;
+    get cents() {
+      return this.#cents;
+    }
+  }
+  it.each([
+    new Money(),
+    new Response('body'),
+    Object.assign(new Error('gone'), { code: 410 }),
+    { user: Promise.resolve(1) },
+  ])('returns value %# as it is and stores nothing, since its data is hidden', async (value) => {
+    const onError = vi.fn();
+    expect(await server.client().cached('k', { onError }, () => value)).toBe(value);
+    expect(onError.mock.calls.join()).toContain('its data is hidden');
+    expect(await server.client().call('GET', 'k')).toBeNull();
+  });
+
   it('loads once for many callers, and returns the same to all', async () => {
     const { load, begun, end } = slowLoader();
     const clients = [server.client(), server.client()];
     const all = Array.from({ length: 200 }, (_, i) => clients[i % 2]?.cached('k', { ttl: '1m' }, load));
     await begun(1);
     end({ at: new Date(0) });
-    expect(await Promise.all(all)).toEqual(Array(200).fill({ at: '1970-01-01T00:00:00.000Z' }));
+    expect(await Promise.all(all)).toEqual(Array(200).fill({ at: new Date(0) }));
     expect(load).toHaveBeenCalledOnce();
   });
 

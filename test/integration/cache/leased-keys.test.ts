@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { createServer, type EmbeddedServer } from 'ringshard';
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import type { Argument } from '../../../src/config/commands/arguments.js';
 import { blocks } from '../../../src/config/commands/blocking.js';
 import { parseSyntax } from '../../../src/config/commands/syntax.js';
@@ -257,19 +257,4 @@ describe.each([
     const missing = await outcome(act);
     expect([await outcome(act, lease), await outcome(act, vivify)]).toEqual([missing, missing]);
   });
-});
-
-it('replays the writes of feature level 8 with their results', async () => {
-  const dir = newDir();
-  onTestFinished(() => rmSync(dir, { recursive: true }));
-  for (const maxFeatureLevel of [8, 9]) {
-    await using server = await createServer({ dir, appendonly: true, shards: 1, maxFeatureLevel });
-    const client = server.client();
-    if (maxFeatureLevel === 8) {
-      for (const key of ['a', 'b']) await client.call('CACHE.LEASE', key, 3_600_000, 't');
-      await client.call('SETNX', 'a', 'v');
-      await client.call('APPEND', 'b', 'v');
-    }
-    expect([await client.call('MGET', 'a', 'b'), await client.call('CACHE.TAGS', 'b')]).toEqual([[null, 'v'], ['t']]);
-  }
 });

@@ -1,10 +1,12 @@
 /** A lease's token, which is a CAS id, does not pass for a later lease, whatever the server has forgotten. */
+
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { type CreateServerOptions, createServer } from 'ringshard';
 import { expect, it, onTestFinished } from 'vitest';
+import { withOldLog } from '../../support/old-log.js';
 
 const lease = async (redis: Redis, key = 'page') =>
   ((await redis.call('CACHE.LEASE', key, 600_000)) as string[])[2] as string;
@@ -65,7 +67,7 @@ it.each([false, true])('FLUSHALL, with appendonly %s', (appendonly) =>
   }),
 );
 
-it.each([{ maxFeatureLevel: 8 }, { appendfsync: 'everysec' }, { appendfsync: 'always' }])(
+it.each([{ appendfsync: 'everysec' }, { appendfsync: 'always' }])(
   'a replay gives the same tokens: %j',
   async (options) => {
     const common = { dir: newFolder(), appendonly: true };
@@ -78,11 +80,25 @@ it.each([{ maxFeatureLevel: 8 }, { appendfsync: 'everysec' }, { appendfsync: 'al
     const tokens = await withServer({ ...common, ...options, shards: 2 }, (redis) =>
       Promise.all(ways.map((way, i) => way(redis, `${i}`))),
     );
-    // Nodes of level 8 know only the position in the log.
-    expect(Number(tokens[0]) < 2 ** 40).toBe('maxFeatureLevel' in options);
+    // Unlike at level 8, a token is more than the position in the log.
+    expect(Number(tokens[0])).toBeGreaterThanOrEqual(2 ** 40);
     const replies = await withServer({ ...common, shards: 3 }, (redis) =>
       Promise.all(tokens.map((token, i) => store(redis, String(token), `${i}`))),
     );
     expect(new Set(replies)).toEqual(new Set(['OK']));
   },
 );
+
+/**
+ * The log was recorded at feature level 8, with two shards. It leases `a` and `b` with the tag `t`, and then has SETNX a v
+ * and APPEND b v. It leases the keys 0 to 299 in the three ways above, and stores their tokens in the list `tokens`. All
+ * leases last a hundred years.
+ */
+it('a replay of feature level 8 gives the tokens and the results of that level', async () => {
+  const dir = withOldLog(newFolder(), 'leases-at-level-8');
+  await withServer({ dir, appendonly: true, shards: 3 }, async (redis) => {
+    expect([await redis.mget('a', 'b'), await redis.call('CACHE.TAGS', 'b')]).toEqual([[null, 'v'], ['t']]);
+    const tokens = await redis.lrange('tokens', 0, -1);
+    expect(await Promise.all(tokens.map((token, i) => store(redis, token, `${i}`)))).toEqual(Array(300).fill('OK'));
+  });
+});

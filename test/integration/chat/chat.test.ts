@@ -1,13 +1,14 @@
 /** The chat room: browsers over a WebSocket, terminals over the Redis protocol, in the same rooms. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { type HttpOptions, type HttpServer, startHttpServer } from '../../support/http-server.js';
 import { waitFor } from '../../support/wait.js';
 import { WebClient } from '../../support/web-client.js';
 
-const TERMINAL = fileURLToPath(new URL('../../../examples/chat/chat.mjs', import.meta.url));
+const TERMINAL = join(import.meta.dirname, '../../../examples/chat/chat.mjs');
 
 const undo: (() => unknown)[] = [];
 afterEach(async () => {

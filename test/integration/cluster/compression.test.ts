@@ -1,5 +1,3 @@
-/** A cache that holds more than its limit, because it is compressed, keeps its keys wherever they go. */
-import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../../support/cluster/cluster.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
@@ -7,7 +5,6 @@ import { Groups } from '../../support/groups.js';
 import type { RawClient } from '../../support/raw-client.js';
 import { runTool, useSavingServers } from '../../support/saving-servers.js';
 import { textOf } from '../../support/texts.js';
-import { waitFor } from '../../support/wait.js';
 
 const MIB = 1024 ** 2;
 const LIMIT = 16 * MIB;
@@ -17,8 +14,6 @@ const SIZES = [2000, 9000, 30_000, 150_000];
 const KEYS = Math.floor((2.5 * LIMIT * SIZES.length) / SIZES.reduce((sum, size) => sum + size));
 const valueAt = (key: number) => textOf(key, SIZES[key % SIZES.length] as number);
 const isHash = (key: number) => key % 3 === 1;
-
-const EARLIER_HELLO = fileURLToPath(new URL('../../support/cluster/earlier-hello.cjs', import.meta.url));
 
 const { start, newDirectory } = useSavingServers();
 
@@ -69,57 +64,6 @@ it('at followers, after a fail-over, and after a replay of the log or a snapshot
   for (const node of cluster.nodes) await node.kill();
   await cluster.begin();
   for (const node of cluster.nodes) await expectWithinLimit(await open(node));
-});
-
-it.each([
-  ['hashes', '0.3.0', 100_000, ['HSET', 'data']],
-  ['values of over 1 MiB', '0.4.0', MIB + 1, ['SET']],
-])('a leader keeps only the %s that fit %s, also while that is away', async (what, RELEASE, size, words) => {
-  const [command, ...field] = words as [string, ...string[]];
-  const cluster = await Cluster.start(3, CACHE, false);
-  onTestFinished(() => cluster.end());
-  const open = async (node: ClusterNode) => {
-    const client = await node.open();
-    onTestFinished(() => client.close());
-    return client;
-  };
-  const leader = await cluster.leader();
-  const member = cluster.nodes.find((node) => node !== leader) as ClusterNode;
-  const client = await open(leader);
-  const count = Math.floor((2.5 * LIMIT) / size);
-  const write = async () => {
-    for (let key = 0; key < count; key++)
-      expect(`${await client.call(command, key, ...field, textOf(key, size))}`).toMatch(/^(OK|0|1)$/);
-  };
-  const plainBytes = async () => Number(await client.call('DBSIZE')) * size;
-  const restart = async (isEarlier: boolean) => {
-    await member.kill();
-    member.env = isEarlier ? { RELEASE, NODE_OPTIONS: `--require ${JSON.stringify(EARLIER_HELLO)}` } : {};
-    member.override({ 'maxmemory-compression': isEarlier ? 'no' : 'yes' });
-    member.start();
-    await member.ready();
-    await cluster.settle();
-  };
-  await write();
-  expect(await plainBytes()).toBe(count * size);
-
-  await restart(true);
-  await waitFor(async () => (await plainBytes()) < LIMIT);
-  expect(await plainBytes()).toBeGreaterThan(0.75 * LIMIT);
-  expect(leader.output).toContain(`a member cannot compress ${what}`);
-  const atMember = await open(member);
-  await waitFor(async () => (await info(atMember, 'used_memory')) < 1.25 * LIMIT);
-
-  await member.kill();
-  const compressions = await info(client, 'total_compressions');
-  await write();
-  await waitFor(async () => (await plainBytes()) < LIMIT);
-  expect(await info(client, 'total_compressions')).toBe(compressions);
-
-  await restart(false);
-  await waitFor(async () => (await info(client, 'compressed_values')) > 0.75 * Number(await client.call('DBSIZE')));
-  await write();
-  expect(await plainBytes()).toBe(count * size);
 });
 
 it('after a restart from a snapshot, also one that has forgotten the policy, and after a restore', async () => {

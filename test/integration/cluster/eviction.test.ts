@@ -1,7 +1,9 @@
 /** The leader evicts for all nodes, by what the clients of all nodes read. */
+
 import { expect, it, onTestFinished } from 'vitest';
 import { Cluster } from '../../support/cluster/cluster.js';
 import { plain, type RawClient, request, type Word } from '../../support/raw-client.js';
+import { ifThorough } from '../../support/seed.js';
 
 const VALUE = 'x'.repeat(4000);
 /** The keys in a hundredth of the memory. */
@@ -42,48 +44,51 @@ async function start(policy: string, shards: number) {
   return { cluster, leader, follower, open };
 }
 
-it.each([
-  ['allkeys-lru', 1],
-  ['allkeys-lfu', 4],
-])('keys that are hot at a follower stay, and its tokens get room: %s, %i shards', async (policy, shards) => {
-  const { follower, open } = await start(policy, shards);
-  const client = await open(follower);
-  const hot = names('hot');
-  await write(client, hot);
-  for (let step = 0; step < 100; step++) {
-    await write(client, names(`old:${step}`));
-    expect(await missesOf(client, [...hot, ...names(`old:${step}`)])).toBe(0);
-  }
-  let lost = 0;
-  for (let step = 0; step < 250; step++) {
-    await write(client, names(`token:${step}`));
-    const misses = await missesOf(client, names(`token:${step - 30}`));
-    if (step >= 200) lost += misses;
-    expect(await missesOf(client, hot), `step ${step}`).toBe(0);
-  }
-  expect(lost).toBeLessThan(0.05 * 50 * STEP);
-});
+it.each<[string, number]>([...ifThorough<[string, number]>(['allkeys-lru', 1]), ['allkeys-lfu', 4]])(
+  'keys that are hot at a follower stay, and its tokens get room: %s, %i shards',
+  async (policy, shards) => {
+    const { follower, open } = await start(policy, shards);
+    const client = await open(follower);
+    const hot = names('hot');
+    await write(client, hot);
+    for (let step = 0; step < 100; step++) {
+      await write(client, names(`old:${step}`));
+      expect(await missesOf(client, [...hot, ...names(`old:${step}`)])).toBe(0);
+    }
+    let lost = 0;
+    for (let step = 0; step < 250; step++) {
+      await write(client, names(`token:${step}`));
+      const misses = await missesOf(client, names(`token:${step - 30}`));
+      if (step >= 200) lost += misses;
+      expect(await missesOf(client, hot), `step ${step}`).toBe(0);
+    }
+    expect(lost).toBeLessThan(0.05 * 50 * STEP);
+  },
+);
 
-it.each([1, 4])('new sessions outlive small keys that were once read, at a follower: %i shards', async (shards) => {
-  const { follower, open } = await start('allkeys-lru', shards);
-  const client = await open(follower);
-  const writeSmall = (keys: string[]) =>
-    pipeline(
-      client,
-      keys.map((key) => ['SET', key, VALUE.slice(0, 400)]),
-    );
-  for (let step = 0; step < 110; step++) {
-    await writeSmall(names(`v1:${step}`, 8 * STEP));
-    await missesOf(client, names(`v1:${step}`, 8 * STEP));
-  }
-  let lost = 0;
-  for (let step = 0; step < 125; step++) {
-    await writeSmall(names(`v2:${step}`, 7 * STEP));
-    await write(client, names(`session:${step}`, 5));
-    if (step >= 25) lost += await missesOf(client, names(`session:${step - 5}`, 5));
-  }
-  expect(lost).toBeLessThan(0.02 * 500);
-});
+it.each([1, ...ifThorough(4)])(
+  'new sessions outlive small keys that were once read, at a follower: %i shards',
+  async (shards) => {
+    const { follower, open } = await start('allkeys-lru', shards);
+    const client = await open(follower);
+    const writeSmall = (keys: string[]) =>
+      pipeline(
+        client,
+        keys.map((key) => ['SET', key, VALUE.slice(0, 400)]),
+      );
+    for (let step = 0; step < 110; step++) {
+      await writeSmall(names(`v1:${step}`, 8 * STEP));
+      await missesOf(client, names(`v1:${step}`, 8 * STEP));
+    }
+    let lost = 0;
+    for (let step = 0; step < 125; step++) {
+      await writeSmall(names(`v2:${step}`, 7 * STEP));
+      await write(client, names(`session:${step}`, 5));
+      if (step >= 25) lost += await missesOf(client, names(`session:${step - 5}`, 5));
+    }
+    expect(lost).toBeLessThan(0.02 * 500);
+  },
+);
 
 it('a new leader keeps the keys that were hot at the old one, although they are the oldest', async () => {
   const { cluster, leader, open } = await start('allkeys-lru', 2);

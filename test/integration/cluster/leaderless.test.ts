@@ -66,8 +66,10 @@ let lastToken = 0;
 
 /** Takes the lock on one node and releases it on another. */
 async function expectNextToken(node: ClusterNode, other: ClusterNode): Promise<void> {
-  const owner = `owner${++lastToken}`;
-  expect(await settled(node, 'EVAL', LOCK_SCRIPTS.acquire, 1, 'lock', owner, HOUR_MS)).toBe(lastToken);
+  const owner = `after${lastToken}`;
+  const token = (await settled(node, 'EVAL', LOCK_SCRIPTS.acquire, 1, 'lock', owner, HOUR_MS)) as number;
+  expect(token).toBeGreaterThan(lastToken);
+  lastToken = token;
   expect(await settled(other, 'EVAL', LOCK_SCRIPTS.acquire, 1, 'lock', 'rival', HOUR_MS)).toBe(0);
   await settled(other, 'EVAL', LOCK_SCRIPTS.release, 1, 'lock', owner, lastToken);
 }
@@ -120,7 +122,8 @@ it('answers a pipeline in order, whichever way each request takes', async () => 
 
 it('refuses what it cannot do, and every way into it from the Raft log', async () => {
   await expectRefusals(await open(c, 0));
-  expect(await ask(a, 'GROUP', 'SPREAD', 3)).toMatch('a partitioned cluster has no leaderless database');
+  for (const replicas of [3, 'all'])
+    expect(await ask(a, 'GROUP', 'SPREAD', replicas)).toMatch('has leaderless-database set, so its cluster stays');
 });
 
 it("applies ACL rules, to a script's calls too", async () => {
@@ -129,7 +132,7 @@ it("applies ACL rules, to a script's calls too", async () => {
   expect(await client.call('AUTH', 'app', 'secret')).toBe('OK');
   const call = (name: string, key: string) => client.call('EVAL', 'return redis.call(ARGV[1], KEYS[1])', 1, key, name);
   expect([await client.call('GET', 'text'), await call('INCR', 'app:n')]).toEqual(['put', 1]);
-  expect(await client.call('EVAL', LOCK_SCRIPTS.acquire, 1, 'app:lock', 'me', 1000)).toBe(1);
+  expect(await client.call('EVAL', LOCK_SCRIPTS.acquire, 1, 'app:lock', 'me', 1000)).toBeGreaterThan(0);
   const refused = [await client.call('SET', 'text', 1), await client.call('DEL', 'app:n'), await call('GET', 'hash')];
   for (const reply of refused) expect(reply).toMatch(/^-NOPERM/);
   expect(await call('DEL', 'app:n')).toMatch(/^-ERR ACL failure in script.*'del'/);

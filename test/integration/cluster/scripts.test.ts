@@ -1,6 +1,5 @@
 /** Scripts on the nodes of one group: the leader runs those that write, and all nodes get their writes. */
-import { expect, it, onTestFinished } from 'vitest';
-import { Cluster } from '../../support/cluster/cluster.js';
+import { expect, it } from 'vitest';
 import { ask } from '../../support/cluster/retry.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { plain, request } from '../../support/raw-client.js';
@@ -127,20 +126,4 @@ it('answers the scripts around an endless one, and tells its node that it is bus
   expect(await other.call('SCRIPT', 'KILL')).toBe('OK');
   expect((await client.replies(2)).map(plain)).toEqual([expect.stringMatching(/killed/), 3]);
   await waitFor(async () => (await other.call('CONFIG', 'SET', 'busy-reply-threshold', 0)) === 'OK');
-});
-
-it('at feature level 8, goes on when a node stops in the middle of its reservation', {
-  timeout: TIMEOUT_MS,
-}, async () => {
-  const old = await Cluster.start(3, { ...OPTIONS, 'max-feature-level': 8 });
-  onTestFinished(() => old.end());
-  const leader = await old.leader();
-  const [follower] = old.others(leader.id);
-  const endless = (await open(follower)).call('EVAL', "redis.call('SET', 'j', 'new') while true do end", 0);
-  await runsScript(follower);
-  follower.stop();
-  expect(await (await open(leader)).call('SET', 'j', 'other')).toBe('OK');
-  follower.resume();
-  await waitFor(async () => (await ask(follower, 'SCRIPT', 'KILL')) === 'OK');
-  expect([await endless, await ask(follower, 'GET', 'j')]).toEqual([expect.stringMatching(/killed/), 'other']);
 });

@@ -8,10 +8,9 @@ import { waitFor } from '../../support/wait.js';
 const [OLD, NEW] = ['the-old-secret-of-all', 'the-new-secret-of-all'];
 const { cluster } = useCluster(3, { shards: 1, 'slowlog-log-slower-than': 0, 'cluster-write-timeout': 60_000 });
 
-it('warns without a secret, serves throughout its introduction and change, and never shows it', async () => {
+it('serves throughout the introduction and change of a secret, and never shows it', async () => {
   const { nodes } = cluster();
   const a = nodes[0] as ClusterNode;
-  expect(a.output).toContain('the peer port requires no secret');
   await expect(ask(a, 'CONFIG', 'SET', 'cluster-secret', 'short')).rejects.toThrow('at least 16 characters');
   for (const step of [
     ['cluster-secret', OLD, 'cluster-secret-optional', 'yes'],

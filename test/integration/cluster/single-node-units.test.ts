@@ -50,7 +50,7 @@ it('loses no unit while the log is switched, and replays scripts exactly', async
     for (const more of [[], [], ['change'], []]) {
       expect([await admin.call('EVAL', OBSERVE, 0), await admin.call('FCALL', 'observe', 0, ...more)]).toEqual([
         null,
-        null,
+        more.length === 0 ? null : expect.stringContaining("Attempt to change a variable of the library's top level"),
       ]);
     }
   }

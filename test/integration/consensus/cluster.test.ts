@@ -137,6 +137,21 @@ describe('a cluster', { timeout: TIMEOUT_MS }, () => {
     expect(leader().status.membership.voters).not.toContain(old.id);
   });
 
+  it('removes no voter that the quorum needs', async () => {
+    await begin('a', 'b', 'c');
+    const [first, dead] = [leader(), follower()];
+    dead.close();
+    nodes.delete(dead.id);
+    const silence = () => first.status.peers.find(({ id }) => id === dead.id)?.silentTicks ?? Number.POSITIVE_INFINITY;
+    await waitFor(() => silence() > 3);
+    for (const { id } of nodes.values()) {
+      const refusal = `ERR without node ${id}, 2 of 2 voters would be needed; can't be reached: ${dead.id}`;
+      expect(await leader().administer({ action: 'remove', id })).toBe(refusal);
+    }
+    expect(await leader().administer({ action: 'remove', id: dead.id })).toBeUndefined();
+    expect(leader().status.membership.voters).toEqual([...nodes.keys()].sort());
+  });
+
   it('ignores removal notices that are stale or from unknown nodes', async () => {
     const [a] = (await begin('a', 'b', 'c')) as [MiniNode];
     expect(a.duties.take('b', { kind: 'removed', index: a.status.membershipIndex })).toBe(true);

@@ -28,7 +28,7 @@ async function connects(a: TestNode, { id, address }: TestNode): Promise<boolean
 }
 
 function helloOf(from: string, to: string, more: Partial<Hello> = {}): Uint8Array {
-  const fixed = { cluster: 'c1', address: '127.0.0.1:1', client: NOWHERE, level: 1, maxLevel: 1, isOwnWish: false };
+  const fixed = { cluster: 'c1', address: '127.0.0.1:1', client: NOWHERE, level: 1, maxLevel: 10, isOwnWish: false };
   return encodeHello({ ...fixed, from, to, nonce: 'always-the-same', ...more });
 }
 
@@ -47,7 +47,7 @@ it.each([
     [other, one],
   ] as const) {
     const [a, b] = [await nodes.node('a', { secrets: own }), await nodes.node('b', { secrets })];
-    expect(await new Promise((done) => a.peers.askMaxLevel('b', b.address, done))).toBe(isAccepted ? 1 : undefined);
+    expect(await new Promise((done) => a.peers.askMaxLevel('b', b.address, done))).toBe(isAccepted ? 10 : undefined);
     expect(await connects(a, b)).toBe(isAccepted);
     expect([...a.lines, ...b.lines].join()).not.toContain('secret-of-all');
   }

@@ -3,7 +3,6 @@ import { execFile } from 'node:child_process';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
@@ -14,7 +13,7 @@ import { IS_THOROUGH } from '../../support/seed.js';
 import { waitFor } from '../../support/wait.js';
 import { distinctAt, fill, LONG, makeCluster, runAll, startCluster, type Three, timesForgotten } from './support.js';
 
-const MAIN = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
+const MAIN = join(import.meta.dirname, '../../../dist/main.js');
 /** All keys together outgrow the log's tail, so a restarted node needs a snapshot. */
 const VALUE = 'v'.repeat(20_000);
 const OPTIONS = { shards: 2, 'log-cache-size': '1mb', 'cluster-compare-interval': 1 };

@@ -133,7 +133,7 @@ it('refuses to overwrite a log that it has not loaded', async () => {
   const first = await servers.start({ ...options, appendonly: 'yes' });
   await (await servers.open(first)).call('SET', 'a', 'in the log');
   await first.kill();
-  const second = await servers.start(options);
+  const second = await servers.start({ ...options, appendonly: 'no', save: '' });
   const client = await servers.open(second);
   expect(await keepLog(client, 'yes')).toMatch(
     /^-ERR CONFIG SET failed \(possibly related to argument 'appendonly'\) - the log in \S+ has not been read: start with/,

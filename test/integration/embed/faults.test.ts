@@ -212,7 +212,7 @@ describe.each(Object.entries(MODES))('with %s', (_, open) => {
   });
 });
 
-it.each(['ioredis4', 'ioredis5', 'redis', 'redis5', 'redis4', 'bee-queue/node_modules/redis'])(
+it.each(['ioredis5', 'redis', 'redis5', 'redis4', 'bee-queue/node_modules/redis'])(
   '%s reconnects when it is redirected',
   async (name) => {
     const url = 'redis://clients.invalid:6379/1';

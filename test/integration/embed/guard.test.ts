@@ -1,7 +1,7 @@
 /** Upstash's client cannot be redirected, so its requests are stopped: with any options, protocol and runtime. */
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, existsSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { createServer, type IncomingMessage } from 'node:http';
 import { createSecureServer, type Http2ServerRequest } from 'node:http2';
 import type { AddressInfo } from 'node:net';
@@ -13,14 +13,7 @@ import { usePackedProject } from '../../support/packed-project.js';
 import { BUN, DENO } from '../../support/runtimes.js';
 
 const { env, folder, link, write } = usePackedProject();
-/** Installed by `npm run nodes`. Its `fetch` uses HTTP/2. */
-const NODE_26 = pathOf(`.cache/nodes/26/node_modules/node-${process.platform}-${process.arch}/bin/node`);
-const RUNTIMES = [
-  { name: 'Node.js', command: [process.execPath], isInstalled: true },
-  { name: 'Node.js 26', command: [NODE_26], isInstalled: existsSync(NODE_26) },
-  BUN,
-  DENO,
-];
+const RUNTIMES = [{ name: 'Node.js', command: [process.execPath], isInstalled: true }, BUN, DENO];
 
 beforeAll(() => {
   link('@upstash/redis', '@vercel/kv');
@@ -56,7 +49,8 @@ describe.each(RUNTIMES)('$name', ({ command: [program = '', ...flags], isInstall
         timeout: 100_000,
       });
       expect([...received]).toEqual(['/ordinary', '/allowed']);
-      if (program === NODE_26 && scheme === 'https') expect([...versions]).toEqual(['2.0']);
+      // The `fetch` of Node.js uses HTTP/2.
+      if (program === process.execPath && scheme === 'https') expect([...versions]).toEqual(['2.0']);
     },
   );
 });

@@ -73,7 +73,9 @@ describe('the package', () => {
     // too, on purpose: TypeScript takes a test file without "type": "module" for CommonJS, and its runner does not.
     const onlyEsm = ['./vitest', './bun'];
     const check = (...args: string[]) => tool('attw', project.packed.filename, '--no-definitely-typed', ...args);
-    expect(check('--exclude-entrypoints', ...onlyEsm)).toContain('No problems found');
+    // The tool fails on any problem. It has a mark for each entry with `require`, with `import` and in a bundler.
+    const marks = check('--profile', 'node16', '--exclude-entrypoints', ...onlyEsm).match(/(?<!\(ignored\) )🟢/g);
+    expect(marks).toHaveLength(3 * (Object.keys(JSON.parse(read('package.json')).exports).length - onlyEsm.length));
     const output = check('--profile', 'esm-only', '--ignore-rules', 'false-cjs', '--entrypoints', ...onlyEsm);
     expect(output.match(/🟢 \(ESM\)/g)?.length).toBeGreaterThanOrEqual(onlyEsm.length);
   });
@@ -91,11 +93,12 @@ describe('the package', () => {
   });
 
   it.each(['ioredis', 'redis'])('names the package that the drop-in for %s lacks', (name) => {
-    expect(() => run(process.execPath, '-e', `require('ringshard/${name}')`)).toThrow(`: npm install ${name}\n`);
+    expect(() => run(process.execPath, '-e', `require('ringshard/${name}')`)).toThrow(`: npm install ${name}@latest\n`);
   });
 
-  it('can be installed from its unpacked folder, for which npm runs `prepare`', () => {
-    expect(run('npm', 'run', '--silent', '--prefix', installed, 'prepare')).toBe('');
+  it('has nothing that npm takes for an install script', () => {
+    const { scripts } = JSON.parse(read('package.json'));
+    expect(Object.keys(scripts).filter((name) => /^((pre|post)?install|prepare)$/.test(name))).toEqual([]);
   });
 
   it('has what its chat example imports', () => {
@@ -115,16 +118,6 @@ describe('the package', () => {
     expect(types.match(/\*\/\n {4}readonly "\w+"\?: /g)).toHaveLength(OPTION_LIST.length);
     expect(types).toMatch(/\. In milliseconds\. .* \*\/\n +readonly "clusterWriteTimeout"/);
     expect(types).toMatch(/Default: 1\. \*\/\n +readonly "shards"/);
-  });
-
-  it('has its modules where the guide tells Jest 26 to look', () => {
-    const [, pattern = '', target = ''] =
-      /moduleNameMapper: \{ '(.*?)': '(.*?)' \}/.exec(read('docs/reference/testing.md')) ?? [];
-    const { exports } = JSON.parse(read('package.json'));
-    for (const name of ['jest', 'ioredis', 'ioredis-mock', 'redis', 'cache'])
-      expect(`ringshard/${name}`.replace(new RegExp(pattern), target)).toBe(
-        posix.join('ringshard', exports[`./${name}`].default),
-      );
   });
 
   it('has a command line', () => {

@@ -304,10 +304,10 @@ describe.each([[30, pathOf('node_modules')], ...(hasMore ? [[29, MORE]] : [])])(
   });
 });
 
-it.skipIf(!hasMore)("has the types of every export under TypeScript 5's classic resolution", () => {
+it.skipIf(!hasMore)('has the types of every export under TypeScript 5', () => {
   const { exports } = JSON.parse(readFileSync(pathOf('package.json'), 'utf8'));
   const names = Object.keys(exports).filter((name) => exports[name].types);
   write('types.ts', names.map((name, i) => `export * as entry${i} from 'ringshard${name.slice(1)}';`).join('\n'));
-  const options = '--strict --noEmit --skipLibCheck --module commonjs --moduleResolution node --target es2020';
+  const options = '--strict --noEmit --skipLibCheck --module node16 --target es2020';
   expect(node(`${MORE}/typescript/bin/tsc`, ...options.split(' '), 'types.ts')).toBe('');
 });

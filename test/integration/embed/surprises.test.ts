@@ -36,7 +36,7 @@ type Runner = (typeof RUNNERS)[number];
 const [NODE_TEST] = RUNNERS as [Runner];
 
 beforeAll(() => {
-  link('ioredis', 'ioredis4', 'redis', 'redis4', 'redis3=bee-queue/node_modules/redis', 'vitest', 'jest');
+  link('ioredis', 'ioredis5', 'redis', 'redis4', 'redis3=bee-queue/node_modules/redis', 'vitest', 'jest');
   cpSync(pathOf('test/fixtures/testing/outages.cjs'), `${folder}/node_modules/outages/index.js`);
   const test = { setupFiles: ['ringshard/vitest'], testTimeout: 60_000, hookTimeout: 60_000 };
   write('vitest.config.mjs', `export default ${JSON.stringify({ test })}`);
@@ -165,9 +165,8 @@ it("takes the variables of a parent's set-up module for no surprise", () => {
   );
 });
 
-it('names an address without a set-up module too, but not that of the drop-in for node-redis 3', () => {
-  link('redis=bee-queue/node_modules/redis');
-  const program =
-    "require('ringshard/redis').createClient(1, 'a.invalid').ping(); new (require('ioredis'))(2, 'b.invalid').ping()";
+it('names an address without a set-up module too, but not that of a drop-in', () => {
+  const dropIn = "new (require('ringshard/ioredis'))(1, 'a.invalid').ping()";
+  const program = `require('ringshard/register'); ${dropIn}; new (require('ioredis'))(2, 'b.invalid').ping()`;
   expect(linesOf([process.execPath, '-e', program])).toEqual(startingWith('b.invalid:2 was replaced'));
 });

@@ -108,15 +108,7 @@ it.each([
   expect(node(`${name}.mjs`)).toBe('done\n');
 });
 
-it('ringshard/redis works with node-redis 3, which redis-mock imitates', () => {
+it('ringshard/redis refuses node-redis 3', () => {
   link('redis=bee-queue/node_modules/redis');
-  expect(node('-e', "require('ringshard/redis').createClient(6379, 'cache.invalid').incr('n', console.log)")).toBe(
-    'null 1\n',
-  );
-});
-
-it('ringshard/ioredis works with ioredis 4, whose own timer keeps a process alive until it disconnects', () => {
-  link('ioredis=ioredis4');
-  const client = "const redis = new (require('ringshard/ioredis'))(6379, 'cache.invalid');";
-  expect(node('-e', `${client} redis.incr('n').then(console.log).then(() => redis.disconnect())`)).toBe('1\n');
+  expect(() => node('-e', "require('ringshard/redis')")).toThrow('npm install redis@latest');
 });

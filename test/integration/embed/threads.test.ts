@@ -1,14 +1,12 @@
 /** When an embedded server starts threads, and what they inherit from the host program. */
 import { execFile } from 'node:child_process';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createServer } from '../../../dist/library/embed/create-server.js';
-// @ts-expect-error scripts are plain JavaScript
-import { programOf } from '../../../scripts/ci/node-versions.mjs';
 import { BUN } from '../../support/runtimes.js';
 import { IS_THOROUGH } from '../../support/seed.js';
 
@@ -84,17 +82,15 @@ describe("threads run none of the host's preloads", () => {
     return { dir, takeRuns };
   }
 
-  it.for([20, 22, 24, 26])('on Node.js %i', async (version, { skip }) => {
-    const node = process.version.startsWith(`v${version}.`) ? process.execPath : programOf(version);
-    skip(!existsSync(node), 'needs npm run nodes');
+  it('on Node.js', async () => {
     const { dir, takeRuns } = withPreloads('a.cjs', 'b.mjs', 'c.mjs', 'd e.cjs', 'f.mjs');
     const flags = ['--no-warnings', '-r', './a.cjs', '--import=./b.mjs', '--loader', './c.mjs', '--expose-gc'];
     const variable = '--disable-warning DEP0040 --require "./d e.cjs" --import ./f.mjs --max-old-space-size=500';
     // Node.js itself runs some of them twice, because a loader has a thread.
     writeFileSync(join(dir, 'empty.mjs'), '');
-    await run([node, ...flags, 'empty.mjs'], dir, variable);
+    await run([process.execPath, ...flags, 'empty.mjs'], dir, variable);
     const alone = takeRuns();
-    expect(await run([node, ...flags, fixture('server-with-threads.mjs')], dir, variable)).toBe('OK\n');
+    expect(await run([process.execPath, ...flags, fixture('server-with-threads.mjs')], dir, variable)).toBe('OK\n');
     expect(takeRuns()).toEqual(alone);
   });
 

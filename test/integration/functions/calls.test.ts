@@ -11,10 +11,17 @@ describe.each([
   { shards: 1, appendonly: false },
   { shards: 4, appendonly: true },
 ])('%o', (options) => {
-  it('starts every call from the state after the load', async () => {
+  it('fails a call that changes the state of its library, before its further writes', async () => {
     const client = (await start({ ...options, dir: newDirectory() })).server.client();
     for (const [preamble, change] of [
       ['local n = 0', 'n = n + 1'],
+      ['local n', 'n = (n or 0) + 1'],
+      ["local n = ''", "n = n .. '1'"],
+      ['local on = false', 'on = not on local n = 1'],
+      ['local t = {n = 1}', 'local n = t.n t.n = nil'],
+      ['local t = {n = 1}', "rawset(t, 'n', 2) local n = 1"],
+      ['local t', 't = t or {inner = {n = 0}} t.inner.n = t.inner.n + 1 local n = 1'],
+      ['local t = {1, 2}', 'local n = table.remove(t, 1)'],
       ['local t = {{0}}', 't[1][1] = t[1][1] + 1 local n = t[1][1]'],
       ['local t = {}', 'table.insert(t, 1) local n = #t'],
       ['local t = {2, 1}', 'local n = t[2] table.sort(t)'],
@@ -31,21 +38,23 @@ describe.each([
         'REPLACE',
         library('f', `${change} return redis.call('INCRBY', keys[1], n)`, preamble),
       );
-      for (const sum of [1, 2, 3]) expect(await client.call('FCALL', 'F', 1, 'sum'), change).toBe(sum);
+      for (const _ of [1, 2])
+        await expect(client.call('FCALL', 'F', 1, 'sum'), change).rejects.toThrow('keep state in keys');
+      expect(await client.call('EXISTS', 'sum')).toBe(0);
     }
   });
 
-  it.each(['', LONG_LOOP])('warns once of a function that changes its library, with %j', async (work) => {
-    const lines: string[] = [];
-    const { client } = await start({ ...options, dir: newDirectory(), onLog: (line) => lines.push(line) });
-    const warnings = (): string[] => lines.filter((line) => line.includes('a variable of its library'));
-    const write = `${work} return redis.call('INCR', 'k')`;
-    await client.call('FUNCTION', 'LOAD', library('reads', `local own = {t[1]} own[1] = 2 ${write}`, 'local t = {1}'));
-    await client.call('FUNCTION', 'LOAD', library('counts', `n = n + 1 ${write}`, 'local n = 0'));
-    expect(await client.call('FCALL', 'reads', 0)).toBe(1);
-    expect(warnings()).toEqual([]);
-    for (const count of [2, 3]) expect(await client.call('FCALL', 'counts', 0)).toBe(count);
-    expect(warnings()).toEqual([expect.stringMatching(/function=counts .*keep the state in keys/)]);
+  it('allows memos, lazy set-up and variables of its own, and starts every call from the state after the load', async () => {
+    const client = (await start({ ...options, dir: newDirectory() })).server.client();
+    for (const [preamble, body] of [
+      ['local memo = {}', 'local isNew = memo.x == nil memo.x = memo.x or 7 return isNew and memo.x'],
+      ['local floor', 'local isNew = floor == nil floor = floor or math.floor return isNew and floor(7.5)'],
+      ['local t = {7}', 'local own = {t[1]} own[1] = 2 t[1] = 7 return t[1]'],
+      ['local n = 6 local function add() n = n + 1 end add()', 'local k = 0; (function() k = k + n end)() return k'],
+    ] as const) {
+      await client.call('FUNCTION', 'LOAD', 'REPLACE', library('f', body, preamble));
+      for (const _ of [1, 2]) expect(await client.call('FCALL', 'f', 0), body).toBe(7);
+    }
   });
 
   it('keeps the order of loads and calls in a pipeline', async () => {
@@ -99,8 +108,8 @@ it('applies flags, logs, and names the function in the slow log', async () => {
   expect(await client.call('INFO', 'memory')).toContain('number_of_functions:2\r\nnumber_of_libraries:1');
 });
 
-it('refuses libraries below feature level 4, but answers FUNCTION FLUSH', async () => {
-  const client = (await start({ maxFeatureLevel: 3, appendonly: true, dir: newDirectory() })).server.client();
-  await expect(client.call('FUNCTION', 'LOAD', library('f', ''))).rejects.toThrow(/^FEATURELEVEL/);
-  expect(await client.call('FUNCTION', 'FLUSH')).toBe('OK');
+it('lets a call change its library below feature level 11, as the nodes of an older release do', async () => {
+  const { client } = await start({ appendonly: true, maxFeatureLevel: 10, dir: newDirectory() });
+  await client.call('FUNCTION', 'LOAD', library('f', 'n = n + 1 return n', 'local n = 0'));
+  for (const _ of [1, 2]) expect(await client.call('FCALL', 'f', 0)).toBe(1);
 });

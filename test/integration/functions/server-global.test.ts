@@ -1,12 +1,13 @@
 /** Valkey's global `server`, in scripts and functions. */
+
 import { expect, it } from 'vitest';
+import { withOldLog } from '../../support/old-log.js';
 import { useSavingServers } from '../../support/saving-servers.js';
 
 const { newDirectory, start } = useSavingServers();
 const LIBRARY = `#!lua name=tally
 local version = server.VALKEY_VERSION_NUM
 server.register_function('up', function(keys) return {server.call('INCR', keys[1]), version} end)`;
-const MISSING = /nonexistent global variable 'server'/;
 
 it.for([{}, { appendonly: true }])('has all of `redis`, and names the server: %j', async (options) => {
   const { client } = await start({ ...options, dir: newDirectory() });
@@ -19,19 +20,12 @@ it.for([{}, { appendonly: true }])('has all of `redis`, and names the server: %j
   expect(await client.call('FCALL', 'up', 1, 'n')).toEqual([2, 0x090100]);
 });
 
-it('is missing at a feature level whose older nodes lack it, also when that log is replayed', async () => {
-  const options = { appendonly: true, dir: newDirectory() };
-  const { server, client } = await start({ ...options, maxFeatureLevel: 7 });
-  const body = "redis.call('INCR', 'n') return server.call('INCR', 'n')";
-  expect(await client.call('EVAL', body, 0)).toMatch(MISSING);
-  expect(await client.call('FUNCTION', 'LOAD', LIBRARY)).toMatch(MISSING);
-  await client.call('FUNCTION', 'LOAD', `#!lua name=old\nredis.register_function('f', function() ${body} end)`);
-  expect(await client.call('FCALL', 'f', 0)).toMatch(MISSING);
-  await client.call('EVAL', "redis.call('SET', 'version', redis.REDIS_VERSION)", 0);
-  await server.close();
-  const upgraded = await start(options);
-  expect(await upgraded.client.call('GET', 'n')).toBe('2');
-  expect(await upgraded.client.call('GET', 'version')).toBe('7.2.5');
-  await expect.poll(() => upgraded.client.call('EVAL', 'return server.LOG_NOTICE', 0)).toBe(2);
-  expect(await upgraded.client.call('FCALL', 'f', 0)).toBe(4);
+// In the log, a script and the function `f` each increment `n` with `redis`, and then try to with `server`. Another
+// script stores REDIS_VERSION.
+it('is missing in the replay of a log from before it existed', async () => {
+  const { client } = await start({ appendonly: true, dir: withOldLog(newDirectory(), 'scripts-at-level-7') });
+  expect(await client.call('MGET', 'n', 'version')).toEqual(['2', '7.2.5']);
+  expect(await client.call('FCALL', 'f', 0)).toBe(4);
+  // No later start has to run the old scripts.
+  await expect.poll(() => client.call('INFO', 'raft')).toMatch(/raft_snapshot_index:[1-9]/);
 });

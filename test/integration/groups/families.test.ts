@@ -2,7 +2,7 @@
  * Every family of commands in a cluster of two groups, on the engine with assertions. After each move, snapshot and
  * restart, both nodes must answer as a standalone server does.
  */
-import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { blocks } from '../../../src/config/commands/blocking.js';
 import { COMMANDS } from '../../../src/config/commands/table.js';
 import type { GroupsDocument } from '../../../src/coordinator/partition/document.js';
@@ -155,11 +155,4 @@ it('keys mix freely again once one group has them all', async () => {
   await move(0, 1, evenBins);
   await expectFamilies();
   await expectAsSingle(MIXING);
-});
-
-it('below feature level 8, entries do what they did in earlier releases', async () => {
-  const old = await start({ ...(await nodeOptions('old', 1)), maxFeatureLevel: 7 });
-  onTestFinished(() => old.close());
-  await expect.poll(() => old.call('GROUP', 'SPREAD', 1)).toBe('OK');
-  expect(await old.call('MOVE', 'key', 1)).toMatch(/MOVE is not allowed/);
 });

@@ -93,6 +93,15 @@ describe('/v1/keys:batch', () => {
 });
 
 describe('/v1/commands', () => {
+  it("gives a single command's error its status, and several commands 200", async () => {
+    await json('POST', '/v1/commands', ['SET', 'failing', 'text']);
+    const requests = [['LLEN', 'failing'], ['INCR', 'failing'], ['NONSENSE'], ['EVAL', "return {err='OOM full'}", 0]];
+    const answers = await Promise.all(requests.map((words) => json('POST', '/v1/commands', words)));
+    expect(answers.map(({ status }) => status)).toEqual([409, 400, 400, 507]);
+    expect(answers[0]?.body).toMatchObject({ error: { code: 'WRONGTYPE' } });
+    expect((await json('POST', '/v1/commands', requests)).status).toBe(200);
+  });
+
   const run = async (...words: (string | number)[]) => (await json('POST', '/v1/commands', words)).body;
 
   it('runs a command, or several in a row', async () => {

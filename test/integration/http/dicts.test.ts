@@ -128,12 +128,6 @@ it('replays conditional edits with other shards and encodings', async () => {
   expect((await second.get('s')).sort()).toEqual(['2', '3', '4']);
 });
 
-it('refuses the types at feature level 1', async () => {
-  const { status } = await start({ ...withLog(), shards: 1, maxFeatureLevel: 1 });
-  expect([await status('PUT', 'k?type=set', [1]), await status('PUT', 'k', {})]).toEqual([503, 201]);
-  expect(await status('PATCH', 'k', { a: 1 })).toBe(204);
-});
-
 it('changes nothing when memory runs out', async () => {
   const { status, get } = await start({ shards: 1, maxmemory: '8mb', maxmemoryPolicy: 'noeviction' });
   await status('PUT', 'h?type=hash', { a: 1, b: 2 });

@@ -207,13 +207,6 @@ it('replays conditions and automatic IDs with other shards', async () => {
   expect(await Promise.all(Object.keys(ADDITIONS).map(second.get))).toEqual(values);
 });
 
-it('refuses the types at feature level 2', async () => {
-  const { status } = await start({ ...withLog(), maxFeatureLevel: 2 });
-  for (const [type, add] of Object.entries(ADDITIONS))
-    expect(await status('PATCH', `k?type=${type}`, add('a'))).toBe(503);
-  expect([await status('PUT', 'k?type=stream', []), await status('PUT', 'k?type=set', [1])]).toEqual([503, 201]);
-});
-
 it('changes nothing when memory runs out', async () => {
   const { status, get } = await start({ maxmemory: '8mb', maxmemoryPolicy: 'noeviction' });
   const words = many(450, (i) => 'x'.repeat(2000) + i);

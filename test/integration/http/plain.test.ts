@@ -95,16 +95,26 @@ it('ends when the client closes its side, and frees its place', async () => {
 
 const H2C = ['Connection: Upgrade, HTTP2-Settings', 'HTTP2-Settings: AAEAAEAA', 'Upgrade: h2c'];
 
-it('ignores an offer of HTTP/2, also with a body that comes later, and stays open', async () => {
-  const wire = await (await started()).open();
+it('ignores an offer of HTTP/2, also with a body that comes later', async () => {
+  const { open } = await started();
+  const wire = await open();
   await wire.send(requestText('PUT /v1/keys/a', H2C, 'old')).statuses(1);
   wire.send(requestText('PUT /v1/keys/a', [...H2C, 'Transfer-Encoding: chunked']));
   await iterations();
-  await wire.send('3\r\nnew\r\n0\r\n\r\n').statuses(2);
-  await wire.send(requestText('GET /v1/keys/a', H2C)).statuses(3);
-  expect(await wire.send(requestText('GET /livez', H2C)).statuses(4)).toEqual([201, 204, 200, 200]);
-  expect(wire.responses[2]?.body).toBe('new');
-  wire.socket.destroy();
+  expect(await wire.send('3\r\nnew\r\n0\r\n\r\n').statuses()).toEqual([201, 204]);
+  const next = await open();
+  await next.send(requestText('GET /v1/keys/a', H2C)).statuses(1);
+  expect(next.responses[0]?.body).toBe('new');
+  next.socket.destroy();
+});
+
+it('closes the connection after an offer that is not plain, so that no request behind it waits for ever', async () => {
+  const { open, server } = await started();
+  const wire = await open();
+  wire.send(requestText('GET /livez', H2C) + requestText('PUT /v1/keys/behind', [], 'value'));
+  expect(await wire.statuses()).toEqual([200]);
+  expect(wire.responses[0]?.head).toMatch(/^Connection: close/m);
+  expect(await server.client().get('behind')).toBeNull();
 });
 
 it('ignores such offers in a pipeline', async () => {

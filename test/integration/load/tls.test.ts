@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
 import { inconsistenciesOf, load } from '../../support/load/runs.js';
+import { runProgram } from '../../support/server-process.js';
 import { useTls } from '../../support/tls.js';
 
 const { world, start } = useTls();
@@ -24,6 +25,13 @@ describe('over TLS', () => {
     }
     const named = await load('-p', server.port, '--tls', ...ca, '--sni', 'localhost', ...WITH);
     expect(named.totals).toMatchObject({ sent: 600, succeeded: 600 });
+  });
+
+  it("its threads trust the system's certificates if Node.js is told to", async () => {
+    const server = await start();
+    const env = { NODE_OPTIONS: '--use-system-ca', SSL_CERT_FILE: world().path('ca.crt') };
+    const { code, errors } = await runProgram(['load', server.url, ...WITH.map(String)], env);
+    expect(code, errors).toBe(0);
   });
 
   it('http and memcached', async () => {

@@ -2,6 +2,7 @@
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterEach, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
+import { folderOf } from '../../support/load/folders.js';
 import { binary, binaryReplies } from '../../support/memcached-binary.js';
 import { TextClient } from '../../support/text-client.js';
 import { UdpClient } from '../../support/udp-client.js';
@@ -51,6 +52,47 @@ it("a delayed flush_all follows the server's clock", async () => {
   expect(await server.client().get('a')).toBe('x');
   server.clock.advance('1m');
   await expect.poll(() => server.client().get('a')).toBe(null);
+});
+
+it.each([{ appendonly: true }, { save: '3600 1' }])('flush_all refuses a delay with %o', async (options) => {
+  await start({ ...options, dir: folderOf({}) });
+  expect(await client.ask('set a 0 0 1\r\nx\r\nflush_all 5\r\n', 2)).toMatch(/^STORED\r\nSERVER_ERROR .*no delay/);
+  server.clock.advance('1m');
+  expect(await server.client().get('a')).toBe('x');
+  expect(await client.ask('flush_all 0\r\nget a\r\n', 2)).toBe('OK\r\nEND\r\n');
+  await server.close();
+});
+
+it.each([{ shards: 1 }, { shards: 4 }, { shards: 4, appendonly: true }])(
+  'RENAME, RENAMENX and COPY keep the flags with %o',
+  async (options) => {
+    await start({ ...options, dir: folderOf({}) });
+    const redis = server.client();
+    const headOf = async (key: string) => (await client.ask(`mg ${key} f s\r\n`)).trim();
+    // Several names, so that some are in other shards. The long value is transferred by a job.
+    for (const [i, length] of [3, 3, 3, 3, 300_000, 300_000, 300_000, 300_000].entries()) {
+      await client.ask(`set first${i} 4294967295 0 ${length}\r\n${'x'.repeat(length)}\r\n`);
+      await redis.call('CACHE.SET', `tagged${i}`, 'x', 'MCFLAGS', 7, 'TAGS', 'tag');
+      await redis.call('RENAME', `first${i}`, `second${i}`);
+      await redis.call('RENAMENX', `second${i}`, `third${i}`);
+      await redis.call('COPY', `third${i}`, `copy${i}`);
+      expect(await headOf(`copy${i}`)).toBe(`HD f4294967295 s${length}`);
+      await redis.call('COPY', `tagged${i}`, `copy${i}`, 'REPLACE');
+      expect([await headOf(`copy${i}`), await redis.call('CACHE.TAGS', `copy${i}`)]).toEqual(['HD f7 s1', ['tag']]);
+      await redis.set('plain', 'x');
+      await redis.call('RENAME', 'plain', `third${i}`);
+      expect(await headOf(`third${i}`)).toBe('HD f0 s1');
+    }
+    await server.close();
+  },
+);
+
+it('RENAME resets the flags below feature level 11, as the nodes of an older release do', async () => {
+  await start({ appendonly: true, maxFeatureLevel: 10, dir: folderOf({}) });
+  await client.ask('set a 4 0 1\r\nx\r\n');
+  await server.client().call('RENAME', 'a', 'b');
+  expect(await client.ask('mg b f\r\n')).toBe('HD f0\r\n');
+  await server.close();
 });
 
 it('flush_all can be forbidden', async () => {

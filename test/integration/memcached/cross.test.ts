@@ -163,7 +163,7 @@ function linesOf(round: number, i: number): string {
 
 it('a shard restart keeps items, and an emptied shard never reuses a CAS id', async () => {
   for (const dispatch of ['ring', 'direct']) {
-    const server = await startMemcached({ dispatch, 'restart-limit': 1000 });
+    const server = await startMemcached({ dispatch, 'restart-limit': 1000, 'maxmemory-policy': 'allkeys-lru' });
     const resp = await RawClient.open(server.process.port);
     const text = await TextClient.open(server.port);
     await text.ask('set a 7 0 3\r\nabc\r\n');

@@ -5,12 +5,11 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../../support/free-port.js';
 import { waitFor } from '../../support/wait.js';
 
-const PROGRAM = fileURLToPath(new URL('../../../scripts/memcached-stand-in.mjs', import.meta.url));
+const PROGRAM = join(import.meta.dirname, '../../../scripts/memcached-stand-in.mjs');
 
 function start(cwd: string, port: number): ChildProcess {
   const child = spawn(process.execPath, [PROGRAM, '-p', String(port)], { cwd, stdio: 'ignore' });

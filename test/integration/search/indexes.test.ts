@@ -174,11 +174,10 @@ describe('on disk', () => {
     const dir = newDirectory();
     const { client, url, server } = await start({ dir });
     for (const line of [CREATE, 'SET k v', 'SAVE', 'FLUSHDB', 'FT.CREATE i SCHEMA old TEXT']) await run(client, line);
-    expect(await runTool('import', fileIn(dir), `${url}/1`)).toContain('left out: 1 search index');
+    expect(await runTool('import', fileIn(dir), `${url}/1`)).toMatch(/^1 .*left out: 1 search index/);
     expect(await runTool('import', fileIn(dir), url)).toMatch(/^0 [^;]*$/);
     expect(await run(client, 'FT._DEFINITIONS')).toEqual([CREATE.split(' ').slice(1)]);
     await server.close();
-    await expect(start({ dir, maxFeatureLevel: 8 })).rejects.toThrow('a search index fails: it needs feature level 9');
     const file = readFileSync(fileIn(dir), 'latin1').replace('"TAG"', '"NEW"');
     writeFileSync(fileIn(dir), file.slice(0, -8) + '\0'.repeat(8), 'latin1');
     await expect(start({ dir })).rejects.toThrow('a search index fails: ERR Invalid field type');
@@ -186,11 +185,16 @@ describe('on disk', () => {
     expect([await run(skipping.client, 'GET k'), await run(skipping.client, 'FT._LIST')]).toEqual(['v', []]);
   });
 
-  it('is missed with a warning if the source has only its name, as Redis does', async () => {
+  it('is left out only on request if the source has only its name, as Redis does', async () => {
     const [from, to] = [await start(), await start()];
     for (const line of [CREATE, 'ACL SETUSER default -ft._definitions']) await run(from.client, line);
-    expect(await runTool('import', from.url, to.url)).toMatch(/^0 .*search indexes are not copied.*redis-om/s);
-    expect(await runTool('export', from.url, fileIn(newDirectory()))).toMatch(/^0 .*search indexes are not copied/s);
+    for (const [name, target] of [
+      ['import', to.url],
+      ['export', fileIn(newDirectory())],
+    ] as const) {
+      expect(await runTool(name, from.url, target)).toMatch(/^1 .*any search indexes.*--skip-unknown/);
+      expect(await runTool(name, from.url, target, '--skip-unknown')).toMatch(/^0 .*are not copied.*redis-om/s);
+    }
   });
 
   it('is limited in number', async () => {

@@ -1,5 +1,4 @@
 /** What searches do beyond finding documents, which test/fuzz/search checks in every mode. */
-import { createServer } from 'ringshard';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { ask, Groups, tagIn } from '../../support/groups.js';
 import { useHttpServer } from '../../support/http-server.js';
@@ -32,25 +31,6 @@ describe('one server', () => {
   });
 });
 
-it('warns once of text that is ranked by counting words', async () => {
-  const lines: string[] = [];
-  const server = await createServer({ loglevel: 'warning', onLog: (line) => lines.push(line) });
-  onTestFinished(() => server.close());
-  const client = server.client();
-  const search = (words: string): Promise<unknown> => client.call('FT.SEARCH', 'i', ...words.split(' '));
-  await client.call(...CREATE, 't', 'TEXT', 'g', 'TAG');
-  for (const words of ['*', '@g:{x}', '-dog', 'dog SORTBY n', 'dog LIMIT 0 0', 'dog WITHSCORES', 'dog SCORER DOCSCORE'])
-    await search(words);
-  await client.call('CONFIG', 'SET', 'search-default-scorer', 'BM25STD');
-  await search('dog');
-  expect(lines).toEqual([]);
-  await client.call('CONFIG', 'SET', 'search-default-scorer', '');
-  for (const words of ['dog|cat', 'dog']) {
-    await search(words);
-    expect(lines).toEqual([expect.stringContaining("set 'search-default-scorer BM25STD'")]);
-  }
-});
-
 it('covers all groups for any client, outside the log, or fails', async () => {
   const cluster = await Groups.start(2, { isUnspread: true, options: { shards: 2 } });
   onTestFinished(() => cluster.end());
@@ -78,12 +58,10 @@ it('covers all groups for any client, outside the log, or fails', async () => {
   for (let i = 0; i < 100; i++) expect(await aware.callWith(COUNT)).toEqual([3]);
   expect((await first.raftInfo())?.commit).toBeLessThan(before + 100);
 
-  // The default scorer of the client's node holds in all groups.
+  // BM25 prefers the short document, although the other has the word twice.
   await client.callWith('FT.CREATE words SCHEMA t TEXT'.split(' '));
   for (const [bin, text] of ['cat', 'cat cat b c d e f g h i j k'].entries())
     await client.call('HSET', tagIn(bin), 't', text);
-  expect(await client.call('FT.SEARCH', 'words', 'cat', 'NOCONTENT')).toEqual([2, tagIn(1), tagIn(0)]);
-  await client.call('CONFIG', 'SET', 'search-default-scorer', 'BM25STD');
   expect(await client.call('FT.SEARCH', 'words', 'cat', 'NOCONTENT')).toEqual([2, tagIn(0), tagIn(1)]);
 
   await second.kill();

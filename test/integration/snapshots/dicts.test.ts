@@ -36,7 +36,6 @@ it('loads, saves and reloads them', async () => {
 
 it('seeds a log with them, compacts it, and starts from it with other shards', async () => {
   const dir = directoryWith(KEYS);
-  await expect(start({ dir, appendonly: true, maxFeatureLevel: 1 })).rejects.toThrow(/hashes.*max-feature-level 1/);
   const { server, client } = await start({ dir, appendonly: true, shards: 1 });
   expect(await client.call('DEBUG', 'RELOAD')).toMatch(/^-ERR.*only the log/);
   await client.call('SADD', 'later', 'a');

@@ -1,9 +1,20 @@
 /** Switching between dump.rdb and the log across restarts, and protection of files that were never loaded. */
-import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Client, type CreateServerOptions, createServer, type EmbeddedServer } from 'ringshard';
 import { expect, it } from 'vitest';
+import { transfer } from '../../support/saving-servers.js';
+import { runProgram } from '../../support/server-process.js';
 import { useServers } from '../../support/servers.js';
 import { waitFor } from '../../support/wait.js';
 
@@ -62,7 +73,7 @@ it('seeds a new log from dump.rdb, only once', async () => {
 
 it('seeds the log from a BGREWRITEAOF run with appendonly off', async () => {
   const dir = newDirectory();
-  const { server, client } = await begin({ dir });
+  const { server, client } = await begin({ dir, save: '' });
   await client.call('SET', 'a', '1');
   expect(await client.call('BGREWRITEAOF')).toBe('Background append only file rewriting started');
   await expect(client.call('BGREWRITEAOF')).rejects.toThrow('already in progress');
@@ -138,13 +149,17 @@ it('backs up an existing dump on save only if it was never loaded', async () => 
 it.each([
   ['SET', 'a', '1'],
   ['EVAL', "redis.call('SET', 'a', 1)", '0'],
-])('warns when the ignored log or dump is the newer one, after %s', async (...write) => {
+])('ignores a log only if told to, and warns of a newer dump beside it, after %s', async (...write) => {
   const dir = newDirectory();
   const logged = await begin({ dir, appendonly: true });
   await logged.client.call(...write);
   await logged.server.close();
-  const first = await begin({ dir });
-  expect(first.log.join()).toMatch(/The log in .* is not read, and there is no .*: the server begins without data/);
+  // A dump's header tells its time in whole seconds.
+  const earlier = new Date(Date.now() - 60_000);
+  utimesSync(join(dir, 'appendonlydir', '000000000001.log'), earlier, earlier);
+  await expect(begin({ dir })).rejects.toThrow('start with --appendonly yes');
+  const first = await begin({ dir, appendonly: false });
+  expect(first.log.join()).toMatch(/The log in .* is not read: the server begins without data/);
   expect(first.log.join()).toContain('data is kept in memory only');
   await first.client.call('SAVE');
   await first.server.close();
@@ -155,4 +170,76 @@ it.each([
   const third = await begin({ dir, appendonly: true });
   expect(await third.client.call('GET', 'a')).toBe('1');
   expect(third.log.join()).toContain('is not read, although it is newer than the log');
+});
+
+it.each([
+  ['it has loaded a dump', directoryWithDump, {}, ['PING']],
+  ['it has saved one', newDirectory, {}, ['SAVE']],
+  ['its log is turned off', newDirectory, { appendonly: true }, ['CONFIG', 'SET', 'appendonly', 'no']],
+] as const)('a store keeps later writes through a restart, once %s', async (_, directory, options, command) => {
+  const dir = await directory();
+  const first = await begin({ dir, ...options });
+  await first.client.call('MSET', 'a', 'old', 'b', 'old');
+  await first.client.call(...(command as readonly string[] as [string]));
+  await first.client.call('DEL', 'a');
+  await first.client.call('SET', 'b', 'new');
+  await first.server.close();
+  expect(await (await begin({ dir, ...options })).client.call('MGET', 'a', 'b')).toEqual([null, 'new']);
+});
+
+it.each(['at the start', 'by CONFIG SET'])('a dump stays as it is with save "" %s', async (when) => {
+  const dir = await directoryWithDump();
+  const first = await begin({ dir, ...(when === 'at the start' && { save: '' }) });
+  if (when === 'by CONFIG SET') await first.client.call('CONFIG', 'SET', 'save', '');
+  await first.client.call('SAVE');
+  await first.client.call('DEL', 'a');
+  await first.server.close();
+  expect(await (await begin({ dir })).client.call('GET', 'a')).toBe('saved');
+});
+
+it.each(['dump.rdb', 'appendonlydir/000000000001.log'])(
+  'never returns to old data in a copy whose newest file is %s',
+  async (last) => {
+    let dir = newDirectory();
+    const run = async (appendonly: boolean, ...commands: string[][]) => {
+      const { server, client } = await begin({ dir, appendonly });
+      const found = await client.call('GET', 'a');
+      for (const [name = '', ...args] of commands) await client.call(name, ...args);
+      await server.close();
+      const original = dir;
+      dir = newDirectory();
+      cpSync(original, dir, { recursive: true });
+      const later = new Date(Date.now() + 60_000);
+      utimesSync(join(dir, last), later, later);
+      return found;
+    };
+    await run(true, ['SET', 'a', 'old'], ['SAVE'], ['SET', 'a', 'new']);
+    await expect(run(false)).rejects.toThrow('dump.rdb is older');
+    await run(true, ['SAVE']);
+    expect(await run(false, ['SET', 'a', 'without the log'])).toBe('new');
+    expect(await run(false)).toBe('without the log');
+    expect(await run(true, ['SET', 'a', 'with the log'])).toBe('without the log');
+    await expect(run(false)).rejects.toThrow('dump.rdb is older');
+    expect(await run(true)).toBe('with the log');
+  },
+);
+
+it('refuses to start a cache beside a log that it would not read', async () => {
+  const dir = newDirectory();
+  await (await begin({ dir, appendonly: true })).server.close();
+  const { code, output } = await runProgram(['cache', '--port', '0', '--dir', dir]);
+  expect({ code, output }).toEqual({ code: 1, output: expect.stringContaining('would not be read') });
+});
+
+it('keeps an export into its directory up to date, but loads a file that was put there', async () => {
+  const [dir, other] = [newDirectory(), newDirectory()];
+  const first = await begin({ dir });
+  await first.client.call('SET', 'a', 'exported');
+  await transfer('export', first.server.url, join(dir, 'dump.rdb'));
+  await first.client.call('SET', 'a', 'changed');
+  await first.server.close();
+  const second = await begin({ dir: other });
+  copyFileSync(join(dir, 'dump.rdb'), join(other, 'dump.rdb'));
+  await second.server.close();
+  expect(await (await begin({ dir: other })).client.call('GET', 'a')).toBe('changed');
 });

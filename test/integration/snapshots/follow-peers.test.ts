@@ -1,6 +1,5 @@
 /** `ringshard import --follow` of a real Redis and Valkey. `FOLLOW_SEEDS=1,2,3` runs the fuzzer with other seeds. */
 import { describe, expect, it } from 'vitest';
-import { POSTPONED_MS } from '../../../src/cli/transfer/follow/postpone.js';
 import { Requests } from '../../fuzz/generate/index.js';
 import { Model } from '../../fuzz/model/index.js';
 import { Speaker } from '../../fuzz/speaker.js';
@@ -85,15 +84,12 @@ describe.for(REDIS_PEERS)('following $title', (kind) => {
     const writer = await RawClient.open(Number(new URL(source.url).port));
     later(() => writer.close());
     const fuzz = fuzzer(writer, seed);
-    const expectEqual = (postponement: number, message: () => string) =>
+    const expectEqual = (message: () => string) =>
       // Keys expire between the two reads, and before the source says so.
       expect
         .poll(
           async () => {
-            const [theirs, ours] = [
-              await allKeys(source.client, DATABASES),
-              await allKeys(target.client, DATABASES, postponement),
-            ];
+            const [theirs, ours] = [await allKeys(source.client, DATABASES), await allKeys(target.client, DATABASES)];
             const names = Object.keys({ ...theirs, ...ours }).filter((name) => theirs[name] !== ours[name]);
             return names.length === 0 ? [] : [message(), names.map((name) => [name, theirs[name], ours[name]])];
           },
@@ -104,11 +100,11 @@ describe.for(REDIS_PEERS)('following $title', (kind) => {
     const run = await follow(source.url);
     for (let round = 0; round < ROUNDS; round++) {
       await fuzz(200);
-      await expectEqual(POSTPONED_MS, () => `FOLLOW_SEEDS=${seed}, round ${round}: ${run.text()}`);
+      await expectEqual(() => `FOLLOW_SEEDS=${seed}, round ${round}: ${run.text()}`);
     }
     await source.client.call('CLIENT', 'PAUSE', 60_000, 'WRITE');
     expect(await run.stop()).toMatch(/^0 imported .*; nothing is missing/);
-    await expectEqual(0, run.text);
+    await expectEqual(run.text);
   });
 
   withPeer('takes its expiring fields and its libraries, when it follows and from its file', async () => {
@@ -169,35 +165,92 @@ describe.skipIf(!isInstalled(REDIS.program))('the comparison', () => {
     const before = run.text().length;
     await runAll(source.client, 'XADD stream MAXLEN ~ 1 LIMIT 5 2-1 LIMIT 1', 'XTRIM stream MINID ~ 1 LIMIT 0');
     await waitFor(() => /^safe to switch.* compared/m.test(run.text().slice(before)));
-    expect(await allKeys(target.client, DATABASES, POSTPONED_MS)).toEqual(await allKeys(source.client, DATABASES));
+    expect(await allKeys(target.client, DATABASES)).toEqual(await allKeys(source.client, DATABASES));
     expect(await run.stop()).toMatch(/^0 .*; copied 10 again that differed; nothing is missing/);
     expect(await target.client.call('SELECT', 0)).toBe('OK');
     expect(await target.client.call('HPEXPIRETIME', 'field', 'FIELDS', 1, 'f')).toEqual([FUTURE]);
   });
 
-  it('does not call a source safe that it may not read', async () => {
+  it.for([{ flags: [] }, { flags: ['--no-compare'] }])(
+    'mends keys that have expired on the destination before their renewal, with $flags',
+    async ({ flags }) => {
+      const { source, target, follow } = await setUp(REDIS);
+      const soon = Date.now() + 300_000;
+      await runAll(
+        source.client,
+        `SET renewed 1 PXAT ${soon}`,
+        `SET counter 5 PXAT ${soon}`,
+        `SET named 1 PXAT ${soon}`,
+      );
+      await runAll(
+        source.client,
+        `SET due 1 PXAT ${soon}`,
+        `HSETEX hash PXAT ${soon} FIELDS 2 renewed 1 due 2`,
+        'HSET hash kept 3',
+      );
+      const run = await follow(source.url, ...flags);
+      await run.until(/^safe to switch/m);
+      target.server.clock.advance('6m');
+      await runAll(
+        source.client,
+        `PEXPIREAT renewed ${FUTURE}`,
+        'INCR counter',
+        'PERSIST counter',
+        'RENAME named moved',
+      );
+      await runAll(source.client, 'PERSIST moved', `HPEXPIREAT hash ${FUTURE} FIELDS 1 renewed`);
+      expect(await run.stop()).toMatch(/^0 .*; copied 4 again that differed; nothing is missing/);
+      await runAll(source.client, 'DEL due', 'HDEL hash due');
+      expect(await allKeys(target.client, [0])).toEqual(await allKeys(source.client, [0]));
+    },
+  );
+
+  it('mends a key that has kept its old type, because its replacement has expired on the destination', async () => {
+    const { source, target, follow } = await setUp(REDIS);
+    await runAll(source.client, 'HSET hash a 1 b 2', 'EXPIRE hash 300', 'RPUSH name a');
+    const run = await follow();
+    await run.until(/^safe to switch/m);
+    target.server.clock.advance('6m');
+    await runAll(source.client, 'RENAME hash name', 'HDEL name a', 'PERSIST name');
+    expect(await run.stop()).toMatch(/^0 .*; copied 1 again that differed; nothing is missing/);
+    expect(await allKeys(target.client, [0])).toEqual(await allKeys(source.client, [0]));
+  });
+
+  it.each([
+    ['SET k w', /^0 .*all writes are copied, but not compared \(.*NOPERM/],
+    ['INCR due', /^1 .*cannot be compared: .*NOPERM/],
+  ])('does not call a source safe that it may not read, after %s', async (write, ending) => {
     const { source, follow } = await setUp(REDIS);
-    await runAll(source.client, 'SET k v', 'ACL SETUSER replica on nopass +psync +replconf +info +ping');
+    await runAll(source.client, 'SET due 1 EX 300', 'ACL SETUSER replica on nopass +psync +replconf +info +ping');
     const run = await follow(source.url.replace('//', '//replica@'));
     await run.until(/^in sync, but not compared: .*NOPERM/m);
-    expect(await run.stop()).toMatch(/^0 .*NOT compared: .*NOPERM/);
+    await runAll(source.client, write);
+    expect(await run.stop()).toMatch(ending);
     expect(run.text()).not.toMatch(/safe to switch|nothing is missing/);
   });
 });
 
-it.for(REDIS_PEERS)('says that a node of a cluster has only a part of the keys: $title', async (kind, { skip }) => {
+it.for(REDIS_PEERS)('copies all masters of a cluster, and follows none of several: $title', async (kind, { skip }) => {
   if (!isInstalled(kind.program)) skip();
-  const cluster = ['--cluster-enabled', 'yes', '--cluster-port', `${await freePort()}`];
-  const source = await startPeer(kind, newDirectory(), ...cluster, '--repl-diskless-sync-delay', '0');
-  await runAll(source.client, 'CLUSTER ADDSLOTSRANGE 0 16383');
-  await waitFor(async () => String(await source.client.call('CLUSTER', 'INFO')).includes('cluster_state:ok'));
-  await runAll(source.client, 'SET a 1', 'SET b 2');
-  const target = await start();
-  const warned = /^0 warning: the source is a node of a Redis Cluster.*\n\w+ported 2 keys/;
-  expect(await runTool('import', source.url, target.url)).toMatch(warned);
-  expect(await runTool('export', source.url, fileIn(newDirectory()))).toMatch(warned);
-  const run = startImport(later, '--follow', '--replace', source.url, target.url);
-  await waitFor(() => /^(safe|in sync, but|ringshard import:)/m.test(run.text()));
-  expect(run.text()).toContain('warning: the source is a node of a Redis Cluster');
-  expect(await run.stop()).toMatch(/^0 imported 2 keys.*other masters are NOT copied$/);
+  const startMaster = async (slots: string) => {
+    const busPort = await freePort();
+    const master = await startPeer(kind, newDirectory(), '--cluster-enabled', 'yes', '--cluster-port', `${busPort}`);
+    await runAll(master.client, `CLUSTER ADDSLOTSRANGE ${slots}`);
+    return { ...master, busPort };
+  };
+  const [first, second, target] = [await startMaster('0 8191'), await startMaster('8192 16383'), await start()];
+  expect(await runTool('import', first.url, target.url)).toMatch(/^1 .*8192 of 16384 slots/);
+  await runAll(first.client, `CLUSTER MEET 127.0.0.1 ${new URL(second.url).port} ${second.busPort}`);
+  for (const { client } of [first, second])
+    await waitFor(async () => String(await client.call('CLUSTER', 'INFO')).includes('cluster_state:ok'));
+  await runAll(first.client, 'SET b 1');
+  await runAll(second.client, 'SET a 2');
+  expect(await runTool('import', first.url, target.url)).toMatch(/^0 imported 2 keys/);
+  expect(await runTool('export', second.url, fileIn(newDirectory()))).toMatch(/^0 exported 2 keys/);
+  expect(await startImport(later, '--follow', '--replace', first.url, target.url).ended).toMatch(
+    /^1 .*several masters/,
+  );
+  expect(await target.client.call('MGET', 'a', 'b')).toEqual(['2', '1']);
+  await runAll(first.client, `CLUSTER SETSLOT 0 MIGRATING ${await second.client.call('CLUSTER', 'MYID')}`);
+  expect(await runTool('import', second.url, target.url)).toMatch(/^1 .*are moving/);
 });

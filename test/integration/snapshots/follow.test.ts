@@ -35,25 +35,32 @@ async function setUp(options: Parameters<typeof createServer>[0] = {}) {
   return { primary, url, server, client, call, follow };
 }
 
-it('lets only the source expire keys and fields, and restores their times at the end', async () => {
-  const { primary, server, client, call, follow } = await setUp({ shards: 4 });
-  await call(`HSETEX dumped PXAT ${FUTURE} FIELDS 1 f v`);
-  const payload = (await client.callBytes('DUMP', 'dumped')) as Buffer;
-  const run = follow('--replace');
-  await primary.fullSync(snapshot({ renewed: PAST, due: PAST, kept: FUTURE }), true);
-  primary.send(request('RESTORE', 'restored', FUTURE + 5, payload, 'ABSTTL'));
-  await primary.apply(`SET a 5 PXAT ${PAST}`, 'HSET h f 1 g 2', `HPEXPIREAT h ${PAST} FIELDS 2 f g`);
-  await primary.apply('PERSIST renewed', 'INCR a', `PEXPIREAT a ${FUTURE} GT`, `HPEXPIREAT h ${FUTURE} FIELDS 1 f`);
-  expect(await call('HPEXPIRETIME restored FIELDS 1 f')).toEqual([FUTURE + 2 ** 45]);
-  await primary.apply('RENAME kept moved');
-  expect(await run.stop()).toBe('0 imported 3 keys and 9 later writes; nothing is missing: switch over now');
-  expect(await call('MGET renewed a')).toEqual(['1', '6']);
-  const times = ['renewed', 'due', 'dumped', 'moved', 'a', 'restored'].map((key) => call(`PEXPIRETIME ${key}`));
-  expect(await Promise.all(times)).toEqual([-1, -2, -2, FUTURE, FUTURE, FUTURE + 5]);
-  expect(await call('HPEXPIRETIME h FIELDS 2 f g')).toEqual([FUTURE, -2]);
-  expect(await call('HPEXPIRETIME restored FIELDS 1 f')).toEqual([FUTURE]);
-  await call(`PEXPIREAT a ${FUTURE + 2 ** 45}`);
-  expect(await runImport('--finish', server.url).ended).toBe('0 restored 1 expiry times');
+it.for(['SIGHUP', 'SIGKILL'] as const)(
+  'leaves keys and fields with their true expiry times after %s',
+  async (signal) => {
+    const { primary, call, follow } = await setUp({ shards: 4 });
+    const run = follow();
+    await primary.fullSync(snapshot({ kept: FUTURE }), true);
+    await primary.apply(
+      'HSET h f 1',
+      `HPEXPIREAT h ${FUTURE} FIELDS 1 f`,
+      'RENAME kept moved',
+      `SET due 1 PXAT ${PAST}`,
+    );
+    await primary.apply('PING');
+    expect(await run.stop(signal)).toMatch(signal === 'SIGHUP' ? /^0 .*nothing is missing/ : /^(?!0 )/);
+    expect([await call('PEXPIRETIME moved'), await call('EXISTS due')]).toEqual([FUTURE, 0]);
+    expect(await call('HPEXPIRETIME h FIELDS 1 f')).toEqual([FUTURE]);
+  },
+);
+
+it('fails if the source is still written after the signal', async () => {
+  const { primary, follow } = await setUp();
+  const run = follow();
+  await primary.fullSync(snapshot({}));
+  await primary.apply('INCR n');
+  const writer = setInterval(() => primary.send(commands('INCR n')), 5);
+  expect(await run.stop().finally(() => clearInterval(writer))).toMatch(/^1 .*still gets writes/);
 });
 
 it('replaces the function libraries, and follows their changes', async () => {

@@ -1,10 +1,10 @@
 /** Loading an RDB file at startup. */
+
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 import { type Client, type CreateServerOptions, createServer } from 'ringshard';
 import { expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
@@ -17,12 +17,13 @@ import { runProgram, ServerProcess } from '../../support/server-process.js';
 import { useServers } from '../../support/servers.js';
 import { anyKeys, codecEngine, decodeFile, encodeFile } from '../../support/snapshot.js';
 import { TextClient } from '../../support/text-client.js';
+import { withUnknownLibrary } from '../../support/unloadable.js';
 import { waitFor } from '../../support/wait.js';
 
 const servers = useServers();
 
 function fixture(name: string): string {
-  return fileURLToPath(new URL(`../../fixtures/${name}`, import.meta.url));
+  return join(import.meta.dirname, `../../fixtures/${name}`);
 }
 
 function directoryWith(file?: string): string {
@@ -64,11 +65,12 @@ it('serves the loaded data to a client that connects during startup', async () =
 });
 
 it('refuses unsupported types unless rdb-unknown-types is skip', async () => {
-  const dir = directoryWith(fixture('redis-7.0-all-types.rdb'));
-  await expect(begin({ dir, maxFeatureLevel: 3 })).rejects.toThrow(
-    /dump.rdb can't be loaded: it has 1 function library.*--rdb-unknown-types skip/,
+  const dir = directoryWith();
+  writeFileSync(join(dir, 'dump.rdb'), withUnknownLibrary());
+  await expect(begin({ dir })).rejects.toThrow(
+    /dump.rdb can't be loaded: a function library fails.*--rdb-unknown-types skip/,
   );
-  const { client, log } = await begin({ dir, maxFeatureLevel: 3, rdbUnknownTypes: 'skip' });
+  const { client, log } = await begin({ dir, rdbUnknownTypes: 'skip' });
   expect(log.join()).toContain('Not loaded: 1 function library');
   expect(await client.call('GET', 'short')).toBe('abc');
 });

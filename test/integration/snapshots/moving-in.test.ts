@@ -35,7 +35,7 @@ it.each([
   ],
 ])('%s is refused by name, or skipped', async (_, name, record) => {
   const [dir, { url, client }] = [directoryWith(record()), await start()];
-  expect(await runTool('import', fileIn(dir), url)).toContain(`${name}, which ringshard cannot store; --skip-unknown`);
+  expect(await runTool('import', fileIn(dir), url)).toContain(`${name}. --skip-unknown`);
   expect(await client.call('DBSIZE')).toBe(0);
   const said = await runTool('import', fileIn(dir), url, '--skip-unknown');
   expect(said).toContain(`left out: ${name}`);
@@ -81,7 +81,7 @@ it('a running source is checked for such keys before any change', async () => {
   await once(source.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void source.close());
   const [from, { url, client }] = [`redis://127.0.0.1:${(source.address() as AddressInfo).port}`, await start()];
-  expect(await runTool('import', from, url)).toContain(`has 1 Valkey Bloom filter ("seen"), ${DOCUMENT}`);
+  expect(await runTool('import', from, url)).toContain(`left out: 1 Valkey Bloom filter ("seen"), ${DOCUMENT}`);
   expect(await client.call('DBSIZE')).toBe(0);
   expect(await runTool('import', from, url, '--skip-unknown')).toMatch(/^0 /);
   expect(await client.call('KEYS', '*')).toEqual(['small']);

@@ -143,7 +143,12 @@ it.each([
   ['trap', 0],
 ] as const)('a shard that fails (%s) during a snapshot does not block saving', async (how, least) => {
   const dir = newDirectory();
-  const server = await servers.start({ shards: 2, dir, 'enable-debug-command': 'yes' });
+  const server = await servers.start({
+    shards: 2,
+    dir,
+    'enable-debug-command': 'yes',
+    'maxmemory-policy': 'allkeys-lru',
+  });
   const client = await servers.open(server);
   await fill(client, 20_000);
   client.send(Buffer.concat([request('BGSAVE'), request('DEBUG', 'SHARD', '1', how)]));

@@ -1,8 +1,8 @@
 /** `ringshard import` and `ringshard export`, against embedded servers. */
+
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterEach, expect, it } from 'vitest';
 import { runTransfer } from '../../../dist/cli/transfer/main.js';
@@ -10,8 +10,8 @@ import type { SnapshotKey } from '../../../src/lifecycle/snapshot/rdb/snapshot-k
 import { Random } from '../../support/random.js';
 import { SEED } from '../../support/seed.js';
 import { anyKeys, codecEngine, encodeFile } from '../../support/snapshot.js';
+import { withUnknownLibrary } from '../../support/unloadable.js';
 
-const ALL_TYPES = fileURLToPath(new URL('../../fixtures/redis-7.0-all-types.rdb', import.meta.url));
 const undo: (() => unknown)[] = [];
 
 afterEach(async () => {
@@ -74,12 +74,14 @@ it('moves keys from a file into a server, on to another one, and into a file aga
 });
 
 it('imports nothing from a file with unsupported types, unless --skip-unknown is given', async () => {
-  const server = await start({ maxFeatureLevel: 3 });
-  const refused = await run('import', ALL_TYPES, '--url', server.url);
+  const server = await start();
+  const path = newFile();
+  writeFileSync(path, withUnknownLibrary());
+  const refused = await run('import', path, '--url', server.url);
   expect(refused.code).toBe(1);
   expect(refused.text).toContain('refuses a function library');
   expect(await server.client().call('DBSIZE')).toBe(0);
-  const skipped = await run('import', ALL_TYPES, '--url', server.url, '--skip-unknown');
+  const skipped = await run('import', path, '--url', server.url, '--skip-unknown');
   expect(skipped.text).toContain('; left out: 1 function library');
   expect(await server.client().call('DBSIZE')).toBe(19);
 });

@@ -27,7 +27,6 @@ it('saves them, seeds a log with the file, compacts it, and starts from it with 
   const expected = await fill(first.client, ALL);
   await first.client.call('SAVE');
   await first.server.close();
-  await expect(start({ dir, appendonly: true, maxFeatureLevel: 2 })).rejects.toThrow(/3 lists.*max-feature-level 2/);
   const { server, client } = await start({ dir, appendonly: true, shards: 1 });
   await client.call('DEL', 'missing');
   await client.call('BGREWRITEAOF');

@@ -114,7 +114,6 @@ function commands(good: string) {
   return {
     source: tool('import', (url) => [url, good]),
     import: tool('import', (url) => [good, url]),
-    finish: tool('import', (url) => ['--finish', url]),
     export: tool('export', (url) => [url, fileIn(newDirectory())]),
     backup: tool('backup', (url) => [url, backup]),
     restore: tool('restore', (url) => [backup, url]),
@@ -133,13 +132,11 @@ it('refuses what it would ignore, without showing a password', async () => {
       expect(await run(bad), `${name} ${bad}`).toMatch(/^2 (?!.*hunter2).*URL/);
     }
   }
-  for (const name of ['finish', 'backup', 'restore'] as const)
-    expect(await all[name](`${url}/1`)).toMatch(/^2 .*all databases/);
-  expect(await all.finish(`${url}/0`)).toMatch(/^0 restored/);
+  for (const name of ['backup', 'restore'] as const) expect(await all[name](`${url}/1`)).toMatch(/^2 .*all databases/);
   const withOthers = await startWith('SELECT 2', 'SET k two');
   expect(await runTool('import', '--follow', `${withOthers.url}/0`, `${url}/0`)).toMatch(/^2 .*all databases/);
   for (const name of ['cluster', 'script'] as const) expect(await all[name](`${url}/9`)).toMatch(/^1 .*out of range/);
-  for (const name of ['import', 'finish', 'restore', 'cluster', 'script'] as const) {
+  for (const name of ['import', 'restore', 'cluster', 'script'] as const) {
     expect(await all[name](url, {}, '--url', `${url}1`), name).toMatch(/^2 .*two URLs/);
   }
   expect(await runTool('import', '--follow', `${url}/1`, url)).toMatch(/^2 .*all databases/);
@@ -158,4 +155,13 @@ it("logs in as the URL's user, and prefers its password to the environment's", a
   const { export: run } = commands(url);
   expect(await run(as('open'))).toMatch(/^0 /);
   expect(await run(as('closed').replace('redis', 'valkey'), { RINGSHARD_PASSWORD: 'a/b' })).toMatch(/^0 /);
+});
+
+it("takes the source's password from its own variable, and shows none of a mistyped URL", async () => {
+  const [from, to] = [await startWith('SET k v', 'ACL SETUSER closed on >secret +@all ~*'), await startWith()];
+  const { source } = commands(to.url);
+  const url = from.url.replace('//', '//closed@');
+  expect(await source(url, { RINGSHARD_SOURCE_PASSWORD: 'secret' })).toMatch(/^0 imported 1 keys/);
+  expect(await source(url, { RINGSHARD_SOURCE_PASSWORD: 'other' })).toMatch(/^1 .*WRONGPASS/);
+  expect(await source('redis//closed:hunter2@127.0.0.1')).toMatch(/^2 (?!.*hunter2)/);
 });

@@ -231,29 +231,6 @@ it('restore changes nothing if it finds fewer keys than the server counted', asy
   await expectKinds(from, ALL);
 });
 
-it('feature level 8 takes and gives what it can, and its writes mean what they did', async () => {
-  const older = await start({ appendonly: true, dir: newDirectory(), maxFeatureLevel: 8, httpPort: 'any' });
-  const { url } = await filled();
-  expect(await runTool('import', url, older.url)).toMatch(/^1 .*refuses a search index: FEATURELEVEL.*--skip-unknown/);
-  const said = await runTool('import', url, older.url, '--skip-unknown');
-  for (const part of ['0 imported', '2 search indexes', '4 stale values', '2 memcached flag values'])
-    expect(said).toContain(part);
-  const back = await start();
-  expect(await runTool('import', older.url, back.url)).toMatch(/^0 .*any stale periods and memcached flags/);
-  await expectKinds(
-    back,
-    KEY_KINDS.filter(({ name }) => !/stale|flagged|period/.test(name)),
-  );
-  expect(await older.client.call('CACHE.SET', 'k', 'v', 'OUTDATED')).toBe('-ERR syntax error');
-  expect(await older.client.call('CACHE.SET', 'k', 'v', 'MCFLAGS', 1)).toBe('-ERR syntax error');
-  await patchStrings(
-    older.server.httpUrl,
-    older.client,
-    STRINGS.filter(({ name }) => name === 'tagged'),
-  );
-  expect(await older.client.call('CACHE.TAGS', 'tagged')).toEqual([]);
-});
-
 it("export --for redis-json gives documents Redis's form", async () => {
   const dir = newDirectory();
   const said = await runTool('export', (await filled()).url, fileIn(dir), '--for', 'redis-json');
@@ -286,7 +263,8 @@ it.skipIf(!isInstalled(fileOf(REDIS)))('Redis loads an export for it, and takes 
   expect(await redis.client.call('DBSIZE')).toBe(common.length + STRINGS.length);
   for (const source of [fileIn(dir), from.url]) {
     await redis.client.call('FLUSHALL');
-    const said = await runTool('import', source, redis.url);
+    expect(await runTool('import', source, redis.url)).toMatch(/^1 .*5 tag lists.*--skip-unknown/);
+    const said = await runTool('import', source, redis.url, '--skip-unknown');
     for (const part of ['0 imported', '4 stale values', '5 tag lists', '2 stale periods', '4 memcached flag values'])
       expect(said).toContain(part);
     await expectKinds(redis, common);

@@ -1,10 +1,9 @@
 /** With a log: writes that store far more than their request must be refused before they are committed. */
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { ShardPort } from '../../../dist/acceptor/shards/shard-port.js';
 import { MIB } from '../../../src/engine/layout/memory.js';
 import { shrink, start, times } from '../../support/admission.js';
 import { request } from '../../support/raw-client.js';
-import { LONG } from '../../support/unit-server.js';
 
 const OOM = expect.stringMatching(/^-OOM/);
 
@@ -143,21 +142,6 @@ it("refuses a result that fits a shard but not the machine's memory", async () =
   expect(await send(lines)).toEqual([OOM, OOM, 10 * MIB + 1]);
 });
 
-it('below level 8, rolls back the scripts beyond the room of their entry, also at replay', async () => {
-  const { s, send, setRoom } = await start({ scriptMaxStored: 4 * MIB, maxFeatureLevel: 7 });
-  setRoom(16 * MIB);
-  const script = `return redis.call('setrange', redis.call('incr', 'n'), ${MIB}, 'x')`;
-  const replies = (await send(['MULTI', ...times(4, script, LONG + script), 'EXEC'])).at(-1);
-  expect(replies).toEqual([...new Array(5).fill(MIB + 1), OOM, OOM, OOM]);
-  const stored = (await send(times(100, script))).filter((reply) => reply === MIB + 1).length;
-  expect(stored).toBeLessThan(50);
-  // Only one entry at a time gets room now.
-  expect((await send(times(5000, "return redis.call('incr', 'count')"))).at(-1)).toBe(5000);
-  await s.server.stop({ saves: false });
-  const again = await start({ dir: s.server.parts.config.current.dir, shards: 3 });
-  expect(await again.send(['GET n', 'DBSIZE'])).toEqual([String(5 + stored), 7 + stored]);
-});
-
 it('counts what the patterns of SORT can find', async () => {
   const { send, setRoom } = await start({});
   await send([`SETRANGE {a}v ${MIB} x`, ...times(100, 'RPUSH {a}list v'), 'RPUSH {a}short v']);
@@ -278,42 +262,6 @@ it('reads also leave what has been admitted', async () => {
   log.admission.release(bytes as number);
   log.evictor.check();
   expect(await send(['LCS a none LEN'])).toEqual([0]);
-});
-
-it('below level 8, a script whose journal outgrows its shard is applied whole or not at all', async () => {
-  const { s, send } = await start({ scriptMaxSteps: 20_000_000, maxFeatureLevel: 7 });
-  const [a, b] = s.keys;
-  await send(times(4000, `SETRANGE {${a}}% 16000 x`));
-  const exports = shrink(s, 96 * MIB);
-  const script = `redis.call('incr', '${b}') for i = 0, 3999 do redis.call('setrange', '{${a}}' .. i, 0, 'y') end `;
-  const state = [`GET ${b}`, `GETRANGE {${a}}0 0 0`, `GETRANGE {${a}}3999 0 0`];
-  const tooLong = expect.stringMatching(/script-max-steps/);
-  expect(await send([`${script} while true do end`, ...state])).toEqual([tooLong, null, '\0', '\0']);
-  const parts = [`INCR ${b}`, `${script} while true do end`, `${script} return 7`, `INCR ${b}`];
-  expect((await send(['MULTI', ...parts, 'EXEC'])).at(-1)).toEqual([1, tooLong, 7, 3]);
-  expect([await send(state), exports.logFailures(), exports.dropsJournal()]).toEqual([['3', 'y', 'y'], 0, 0]);
-});
-
-it("below level 8, an entry's scripts end alike in bursts and one by one, as they may on two replicas", async () => {
-  const { s, send, setRoom } = await start({ scriptMaxSteps: 50_000, maxFeatureLevel: 7 });
-  setRoom(20_000);
-  const store = "redis.call('rpush', 'list', string.rep('x', 1000)) local n = redis.call('incr', 'runs') ";
-  const [short, long] = [`${store} return n`, `${store} if n == 3 then for i = 1, 1e5 do end end return n`];
-  await send([short, long]);
-  const run = async (): Promise<unknown[]> => {
-    await send(['DEL list runs']);
-    return send([short, short, long, ...times(12, short), 'LLEN list', 'GET runs']);
-  };
-  const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
-  onTestFinished(() => clock.mockRestore());
-  const bursts = vi.spyOn(s.server.parts.executor, 'tryLoggedBurst');
-  const tooLong = expect.stringMatching(/script-max-steps/);
-  const expected = [1, 2, tooLong, 3, 4, 5, 6, 7, 8, 9, ...Array(5).fill(OOM), 9, '9'];
-  // A shard's own thread may have it at that moment, and then no burst runs.
-  do expect(await run()).toEqual(expected);
-  while (!bursts.mock.results.some(({ value }) => value?.answered === 7));
-  bursts.mockReturnValue(undefined);
-  expect(await run()).toEqual(expected);
 });
 
 it.each([[[`SETBIT k% ${8 * MIB} 1`]], [['MULTI', `SETBIT k% ${8 * MIB} 1`, 'EXEC']]])(

@@ -131,13 +131,6 @@ it('foresees what the earlier writes of a pipeline make of a source', async () =
   expect((await send(lines)).filter((reply) => String(reply).startsWith('-'))).toEqual([]);
 });
 
-it('sets no bounds below level 9, where other nodes would ignore them', async () => {
-  const node = await start({ maxFeatureLevel: 8 });
-  await node.send([`SET a ${'x'.repeat(MIB)}`]);
-  hideSizes(node);
-  expect(await node.send(['COPY a b', 'MULTI', 'COPY a c', 'EXEC'])).toEqual([1, 'OK', 'QUEUED', [1]]);
-});
-
 it('shows a script nothing of the refused writes that are in flight before it', async () => {
   const node = await start({ appendfsync: 'always' });
   const [a, b] = node.s.keys as [string, string];

@@ -2,7 +2,7 @@
 import { setImmediate as drained } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { ReplyError } from '../../../src/acceptor/clients/in-process/reply-parser.js';
-import { ZONES_LEVEL } from '../../../src/config/commands/levels.js';
+import { LOWEST_LEVEL } from '../../../src/config/commands/levels.js';
 import { Gossip } from '../../../src/coordinator/partition/gossip.js';
 import {
   type ClusterMap,
@@ -45,9 +45,9 @@ class World {
   readonly nodes = new Map<string, Node>();
   bytes = 0;
 
-  constructor(size: number, level = ZONES_LEVEL) {
+  constructor(size: number) {
     const map = mapOf(size);
-    for (const { id } of map.groups) this.nodes.set(id, new Node(this, id, map, level));
+    for (const { id } of map.groups) this.nodes.set(id, new Node(this, id, map, LOWEST_LEVEL));
   }
 
   async run(ms: number, afterRound = () => {}): Promise<void> {
@@ -131,10 +131,6 @@ it('an idle node among 100 has at most twice the messages of one among 10', LONG
   const [few, many] = [await new World(10).idleRate(), await new World(100).idleRate()];
   console.log(`requests a second at the busiest node: ${few.toFixed(1)} among 10, ${many.toFixed(1)} among 100`);
   expect(many).toBeLessThanOrEqual(2 * few);
-});
-
-it('asks every group that passes nothing on', LONG, async () => {
-  expect(await new World(20, ZONES_LEVEL - 1).idleRate()).toBeGreaterThan(2 * 18);
 });
 
 it('finds the groups that are down, and only those', LONG, async () => {

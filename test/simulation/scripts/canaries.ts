@@ -7,18 +7,18 @@ import { Applier } from '../../../src/consensus/apply/applier.js';
 import { Health } from '../../../src/consensus/health.js';
 import { Appender } from '../../../src/consensus/log/appender.js';
 import { DiskLog } from '../../../src/consensus/log/disk-log.js';
+import { ForwardLeases } from '../../../src/consensus/propose/forward-leases.js';
 import { OwnReservation } from '../../../src/consensus/propose/own-reservation.js';
 import { Proposer } from '../../../src/consensus/propose/proposer.js';
 import { Reservations } from '../../../src/consensus/propose/reservations.js';
 import { Sequencer } from '../../../src/consensus/propose/sequencer.js';
 import { LeaseHolder } from '../../../src/consensus/read/lease-holder.js';
-import { DryRunQueue } from '../../../src/coordinator/transactions/logged/dry-runs/queue.js';
 import { LeaderRuns } from '../../../src/coordinator/transactions/logged/leader/leader-runs.js';
 import { Unapplied } from '../../../src/coordinator/transactions/logged/leader/unapplied.js';
 import { LoggedUnits } from '../../../src/coordinator/transactions/logged/logged-units.js';
 import { ScriptWeights } from '../../../src/coordinator/transactions/logged/script-weights.js';
 import { Recording } from '../../../src/coordinator/transactions/session/recording.js';
-import { ENTRY_KIND, LOG_BATCHES, readEntryHead } from '../../../src/rings/messages/log-entry.js';
+import { ENTRY_KIND, LOG_BATCHES } from '../../../src/rings/messages/log-entry.js';
 import { UNIT } from '../../../src/rings/messages/unit-records.js';
 import { baseOf, WRITES_BASE } from '../../../src/rings/messages/writes-entry.js';
 import { PendingWrites } from '../../../src/rings/pending-writes.js';
@@ -30,30 +30,23 @@ function replace(target, name, make) {
   return () => Object.defineProperty(target, name, original);
 }
 
-/** Makes the leader try an entry of writes after the two entries that follow its base, too. */
-function rebasing(isRebased: (isRepeated: boolean) => boolean) {
-  const seen = new Set<string>();
-  return replace(
-    Reservations.prototype,
-    'offer',
-    (offer) =>
-      function (from, data) {
-        const isTaken = offer.call(this, from, data);
-        const { boot, sequence } = readEntryHead(data);
-        const isRepeated = seen.size === seen.add(`${boot} ${sequence}`).size;
-        for (let later = 1; later <= 2 && isRebased(isRepeated); later++) {
-          const copy = data.slice();
-          new DataView(copy.buffer).setFloat64(WRITES_BASE, baseOf(data) + later, true);
-          offer.call(this, from, copy);
-        }
-        return isTaken;
-      },
-  );
-}
-
 export const SCRIPT_CANARIES: Record<string, () => () => void> = {
-  'another-base': () => rebasing((isRepeated) => !isRepeated),
-  'proposed-again': () => rebasing((isRepeated) => isRepeated),
+  // The log tries an entry of writes after the two entries that follow its base, too.
+  'another-base': () =>
+    replace(
+      Reservations.prototype,
+      'offer',
+      (offer) =>
+        function (data) {
+          const isTaken = offer.call(this, data);
+          for (let later = 1; later <= 2; later++) {
+            const copy = data.slice();
+            new DataView(copy.buffer).setFloat64(WRITES_BASE, baseOf(data) + later, true);
+            offer.call(this, copy);
+          }
+          return isTaken;
+        },
+    ),
   'stamped-anew': () =>
     replace(
       Proposer.prototype,
@@ -70,20 +63,6 @@ export const SCRIPT_CANARIES: Record<string, () => () => void> = {
       (settle) =>
         function (applied) {
           settle.call(this, applied + 1);
-        },
-    ),
-  'reply-at-append': () =>
-    replace(
-      DryRunQueue.prototype,
-      'ended',
-      (ended) =>
-        function (result) {
-          for (const { request, results } of result.entry === undefined ? [] : result.draft.requests) {
-            if (request.inPlace !== undefined || request.script === undefined) continue;
-            request.settle(results, 0);
-            request.settle = () => {};
-          }
-          ended.call(this, result);
         },
     ),
   'read-without-lease': () => replace(LogLane.prototype, 'hasLease', () => () => true),
@@ -177,15 +156,21 @@ export const DOWN_CANARIES = {
 
 export const FAIRNESS_CANARIES = {
   'scripts-weigh-nothing': () => replace(ScriptWeights.prototype, 'take', () => () => 0),
-  'nodes-take-no-turns': () =>
-    replace(
-      Sequencer.prototype,
-      'add',
-      (add) =>
-        function (_from, data) {
-          return add.call(this, 'any', data);
-        },
-    ),
+  'nodes-take-no-turns': () => {
+    const heals = [
+      replace(
+        Sequencer.prototype,
+        'add',
+        (add) =>
+          function (_from, data) {
+            return add.call(this, 'any', data);
+          },
+      ),
+      // No node of that name has a lease.
+      replace(ForwardLeases.prototype, 'admits', () => () => true),
+    ];
+    return () => heals.map((heal) => heal());
+  },
 };
 
 export const LEASE_CANARIES = {

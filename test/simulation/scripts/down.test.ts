@@ -1,7 +1,7 @@
 /** When a node calls itself down, in virtual time. */
 import { expect, it } from 'vitest';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
-import { PIPELINE_LEVEL } from '../../../src/config/commands/levels.js';
+import { NEWEST_LEVEL } from '../../../src/config/commands/levels.js';
 import { request } from '../../support/resp.js';
 import { DOWN_CANARIES } from './canaries.js';
 import type { SimulatedNode } from './node.js';
@@ -29,7 +29,7 @@ async function write(world: World, node: SimulatedNode) {
 /** First a follower and then the leader still hears the others, but is not heard. */
 async function play(world: World): Promise<void> {
   world.isFaulty = false;
-  world.level = PIPELINE_LEVEL;
+  world.level = NEWEST_LEVEL;
   await world.settle();
   for (const role of ['follower', 'leader']) {
     const node = world.nodes.find(({ raft }) => raft?.role === role) as SimulatedNode;

@@ -1,12 +1,11 @@
 /**
  * Scripts, transactions, plain writes and reads on every node of a group with unlike numbers of shards, in virtual time.
  * Every fourth seed has a single node, which commits on its acceptor, and may lose what it has not synced.
- * The feature level rises from 7 to 8 and 9 on the way.
+ * A group's feature level rises from the lowest to the newest on the way.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
-import { PIPELINE_LEVEL, WRITES_LEVEL } from '../../../src/config/commands/levels.js';
-import { RESERVATION } from '../../../src/consensus/propose/dry-runs.js';
+import { LOWEST_LEVEL, NEWEST_LEVEL } from '../../../src/config/commands/levels.js';
 import { FORWARD_LEASE, FORWARD_OFFER } from '../../../src/consensus/propose/forward-leases.js';
 import { LEADER_TIME } from '../../../src/consensus/read/leader-time.js';
 import { ALONE, type Transport } from '../../../src/consensus/transport.js';
@@ -42,7 +41,7 @@ export class World {
   readonly nodes: SimulatedNode[];
   readonly operations: Operation[] = [];
   published: string[] = [];
-  readonly counts = { done: 0, unknown: 0, reservations: 0, restarts: 0, unsynced: 0 };
+  readonly counts = { done: 0, unknown: 0, restarts: 0, unsynced: 0 };
   readonly #time: VirtualTime;
   readonly #cut = new Set<string>();
   /** Nodes whose messages are lost. */
@@ -52,7 +51,7 @@ export class World {
   readonly #subscribers = new Map<SimulatedNode, TestClient>();
   isFaulty = true;
   /** The highest level that all nodes support. */
-  level = WRITES_LEVEL - 1;
+  level = LOWEST_LEVEL;
   /** The least time that a message takes, by the id of its sender or receiver. */
   readonly delays = new Map<string, number>();
 
@@ -72,7 +71,7 @@ export class World {
         random,
         wall,
         transport: this.#transport(id),
-        maxLevel: PIPELINE_LEVEL,
+        maxLevel: NEWEST_LEVEL,
       });
     });
   }
@@ -101,18 +100,14 @@ export class World {
       },
       forward: (to, data) => send(to, ({ driver }) => driver?.parts.router.takeForwarded(id, structuredClone(data))),
       control: (to, value) => {
-        if (value.request === 'grant') this.counts.reservations++;
         if (value.kind === LEADER_TIME && !this.isFaulty)
           return send(to, ({ driver }) => driver?.parts.leaderTime.take(id, value));
         if (value.kind === FORWARD_OFFER) return send(to, ({ driver }) => driver?.parts.own.takeOffer(value));
-        if (value.kind === FORWARD_LEASE)
-          return send(to, ({ driver }) => driver?.parts.router.forwardLeases.take(id, value));
         return (
-          value.kind === RESERVATION && send(to, ({ driver }) => driver?.parts.router.dryRuns.takeControl(id, value))
+          value.kind === FORWARD_LEASE && send(to, ({ driver }) => driver?.parts.router.forwardLeases.take(id, value))
         );
       },
       isConnected: () => true,
-      hasForwardLeases: (to) => this.nodes.some((node) => node.id === to),
       maxLevelOf: () => this.level,
     };
   }
@@ -170,7 +165,7 @@ export class World {
         outcome: 'unknown',
         length: 0,
       };
-      const own = commandsOf(operation, node.stack.gate.level >= WRITES_LEVEL);
+      const own = commandsOf(operation);
       operations.push(operation);
       commands.push(...own);
       expected.push(...own.map((_, i) => (i === own.length - 1 ? operation : undefined)));
@@ -256,15 +251,14 @@ async function play(world: World): Promise<World['counts']> {
   const { nodes, operations, counts } = world;
   for (const { id } of nodes) world.delays.set(id, world.random.pick([0, 0, 0, 20]));
   for (let step = 0; step < FAULTY_STEPS; step++) {
-    if (step === FAULTY_STEPS / 5 || step === FAULTY_STEPS / 2) world.level++;
+    if (step === FAULTY_STEPS / 2) world.level = NEWEST_LEVEL;
     world.disturb();
     await world.step(true);
   }
   world.isFaulty = false;
   world.heal();
   await world.settle();
-  await world.until('the level has risen', () => nodes.every(({ stack }) => stack.gate.level === PIPELINE_LEVEL));
-  // A reservation that has run out keeps its holder waiting for a while.
+  await world.until('the level has risen', () => nodes.every(({ stack }) => stack.gate.level === NEWEST_LEVEL));
   for (let step = 0; step < CALM_STEPS; step++) await world.step(false);
   const calm = operations.length;
   for (let step = 0; step < CALM_STEPS; step++) await world.step(true);

@@ -1,7 +1,7 @@
 /** Reads at a follower with a read lease: what they cost, and that they miss no kind of write. In virtual time. */
 import { expect, it } from 'vitest';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
-import { PIPELINE_LEVEL } from '../../../src/config/commands/levels.js';
+import { NEWEST_LEVEL } from '../../../src/config/commands/levels.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
 import { KEY_KINDS } from '../../support/key-kinds.js';
 import { request } from '../../support/resp.js';
@@ -57,7 +57,7 @@ class Group {
 function withHolder(seed: number, play: (group: Group) => Promise<void>): Promise<void> {
   return inWorld(seed, async (world) => {
     world.isFaulty = false;
-    world.level = PIPELINE_LEVEL;
+    world.level = NEWEST_LEVEL;
     for (const { id } of world.nodes) world.delays.set(id, ROUND_TRIP_MS / 2);
     await world.settle();
     const group = new Group(world);

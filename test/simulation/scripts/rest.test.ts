@@ -1,7 +1,7 @@
 /** What an idle group does, in virtual time. */
 import { expect, it, vi } from 'vitest';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
-import { PIPELINE_LEVEL } from '../../../src/config/commands/levels.js';
+import { NEWEST_LEVEL } from '../../../src/config/commands/levels.js';
 import type { Driver } from '../../../src/consensus/driver.js';
 import type { RaftNode } from '../../../src/consensus/raft/node.js';
 import type { SimulatedNode } from './node.js';
@@ -19,7 +19,7 @@ it.each([
   ({ roundTripMs, heartbeats }) =>
     inWorld(1, async (world) => {
       world.isFaulty = false;
-      world.level = PIPELINE_LEVEL;
+      world.level = NEWEST_LEVEL;
       await world.settle();
       for (const { id } of world.nodes) world.delays.set(id, roundTripMs / 2);
       for (let ms = 0; ms < 4000; ms += STEP_MS) await world.step(false, STEP_MS);

@@ -1,7 +1,7 @@
 /** How many round trips between the nodes a pipeline costs. The nodes' own work takes almost none of the virtual time. */
 import { expect, it } from 'vitest';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
-import { PIPELINE_LEVEL } from '../../../src/config/commands/levels.js';
+import { NEWEST_LEVEL } from '../../../src/config/commands/levels.js';
 import { request } from '../../support/resp.js';
 import { FAIRNESS_CANARIES } from './canaries.js';
 import type { SimulatedNode } from './node.js';
@@ -32,7 +32,7 @@ type Kind = keyof typeof KINDS;
 
 async function start(world: World): Promise<SimulatedNode[]> {
   world.isFaulty = false;
-  world.level = PIPELINE_LEVEL;
+  world.level = NEWEST_LEVEL;
   await world.settle();
   for (const node of world.nodes) await send(world, node, ['script', 'readingScript'], 2);
   for (const { id } of world.nodes) world.delays.set(id, ROUND_TRIP_MS / 2);

@@ -9,22 +9,21 @@ const CANARY_SEEDS = 24;
 
 /** Where the search begins for the bugs that the first seed does not expose. It only saves time. */
 const FIRST_SEEDS: Readonly<Record<string, number>> = {
-  'another-base': 2,
-  'run-again-too-soon': 2,
-  'applied-during-a-run': 6,
-  'units-run-twice': 2,
+  'another-base': 4,
+  'stamped-anew': 4,
+  'run-again-too-soon': 4,
+  'read-without-lease': 2,
   'tail-not-synced': 4,
   'tail-called-synced': 4,
   'tail-not-adopted': 4,
 };
 
 it(`applies each script once, to the state that it ran on, for ${SEEDS} seeds`, async () => {
-  const sum = { done: 0, unknown: 0, reservations: 0, restarts: 0, unsynced: 0 };
+  const sum = { done: 0, unknown: 0, restarts: 0, unsynced: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
     for (const [name, count] of Object.entries(await playScripts(seed))) sum[name] += count;
   }
   expect(sum.done).toBeGreaterThan(SEEDS * 200);
-  expect(sum.reservations).toBeGreaterThan(SEEDS * 5);
   expect(sum.unknown).toBeGreaterThan(0);
   expect(sum.unsynced).toBeGreaterThan(SEEDS);
   expect(sum.restarts).toBeGreaterThan(SEEDS);

@@ -1,6 +1,6 @@
 /** A script that the leader runs before earlier writes are committed sees what those writes then really leave. */
 import { expect, it } from 'vitest';
-import { PIPELINE_LEVEL } from '../../../src/config/commands/levels.js';
+import { NEWEST_LEVEL } from '../../../src/config/commands/levels.js';
 import { commandId } from '../../../src/config/commands/table.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
 import { KEY_KINDS } from '../../support/key-kinds.js';
@@ -50,7 +50,7 @@ async function pipeline(world: World, node: SimulatedNode, writes: readonly stri
 it.each([1, 5, 9])('whatever the writes and the shards of their nodes (seed %i)', { timeout: 300_000 }, (seed) =>
   inWorld(seed, async (world) => {
     world.isFaulty = false;
-    world.level = PIPELINE_LEVEL;
+    world.level = NEWEST_LEVEL;
     await world.settle();
     for (const { id } of world.nodes) world.delays.set(id, 20);
     const node = world.nodes.find(({ raft }) => raft?.role !== 'leader') as SimulatedNode;

@@ -61,9 +61,9 @@ export interface Operation {
 const appends = ({ kind }: Operation): boolean => kind !== 'idle' && kind !== 'read';
 const runsScript = ({ kind }: Operation): boolean => ['script', 'failing', 'mixed', 'watching'].includes(kind);
 
-/** `mayDiffer`: a script may use what differs between nodes. The last command's reply is the operation's. */
-export function commandsOf({ id, kind }: Operation, mayDiffer: boolean): Arg[][] {
-  const script = ['EVAL', APPEND, 0, id, mayDiffer ? 'any' : ''];
+/** The last command's reply is the operation's. */
+export function commandsOf({ id, kind }: Operation): Arg[][] {
+  const script = ['EVAL', APPEND, 0, id, 'any'];
   const push = ['RPUSH', 'all', `${id}:@`];
   return {
     script: [script],

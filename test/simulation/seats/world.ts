@@ -3,7 +3,7 @@
  * which the other groups are up to a second and a half old. Raft, the copying of data and the balancer are models.
  */
 
-import { ZONES_LEVEL } from '../../../src/config/commands/levels.js';
+import { LOWEST_LEVEL } from '../../../src/config/commands/levels.js';
 import { evacuationOf } from '../../../src/coordinator/partition/plan/drain.js';
 import { groupToJoin, isSeating } from '../../../src/coordinator/partition/plan/seats.js';
 import { mustSettle, nextStep, type Step } from '../../../src/coordinator/partition/plan/steps.js';
@@ -155,7 +155,7 @@ export class World {
       ...{
         maxBytes: MAXMEMORY,
         knowsGuests: true,
-        level: ZONES_LEVEL,
+        level: LOWEST_LEVEL,
         bins: [{ bin: 0, keys: 0, requests: 0, bytes }],
       },
       nodes: nodes.map(({ name }) => ({ name, lag: 0, silentMs: this.now - (this.#diedAt.get(name) ?? this.now) })),

@@ -1,6 +1,6 @@
 /**
- * Lets dist/main.js and its threads load the bundle's compiled code, which takes a quarter off the CPU time of a start.
- * Node.js 20 has no cache of its own, and that of later versions leaves out the threads. A file that has changed since
+ * Lets dist/main.js and its threads load the bundle's compiled code, which takes a tenth off the CPU time of a start.
+ * Node's own cache leaves out the threads. A file that has changed since
  * write.cjs ran loads as usual.
  */
 const { existsSync, readFileSync, statSync } = require('node:fs');

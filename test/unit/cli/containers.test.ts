@@ -39,9 +39,13 @@ it("gives the image's build all its inputs", () => {
 });
 
 it.runIf(HAS_POSIX_TOOLS).each([
-  ['kubernetes/statefulset.yaml', { replicas: 3, clusterStorage: 'disk' }],
-  ['kubernetes-cache/ringshard.yaml', { replicas: 1, clusterStorage: 'memory' }],
-])('accepts the arguments in %s', (file, config) => {
+  ['kubernetes/statefulset.yaml', [], { replicas: 3, clusterStorage: 'disk' }],
+  [
+    'kubernetes-cache/ringshard.yaml',
+    ['cache'],
+    { replicas: 1, clusterStorage: 'memory', maxmemoryPolicy: 'allkeys-lru' },
+  ],
+])('accepts the arguments in %s', (file, command, config) => {
   const manifest = read(`examples/${file}`);
   const args = all(manifest, /^ +- (--.+)$/gm).map((flag) =>
     flag.replace('$(POD_NAME)', 'ringshard-4').replace('$(POD_NAMESPACE)', 'cache'),
@@ -49,7 +53,7 @@ it.runIf(HAS_POSIX_TOOLS).each([
   const variables = Object.fromEntries(
     all(manifest, /name: (RINGSHARD_\w+)/g).map((name) => [name, 'sixteen-characters']),
   );
-  expect(parse(args, variables)).toMatchObject({
+  expect(parse([...command, ...args], variables)).toMatchObject({
     kind: 'serve',
     warnings: [],
     config: {
@@ -62,7 +66,8 @@ it.runIf(HAS_POSIX_TOOLS).each([
     },
   });
   expect(all(manifest, /--join=(.+)/g)[0]).toMatch(/-0\..*-1\..*-2\./);
-  const [script = ''] = all(manifest, /command: \[sh, -c, 'exec ringshard (.+)', ringshard\]/g);
+  const [line = ''] = all(manifest, /command: \[sh, -c, 'exec (.+)', ringshard\]/g);
+  const script = line.replace(['ringshard', ...command, ''].join(' '), '');
   const argumentsWith = (ZONE: string) =>
     execFileSync('sh', ['-c', `echo ${script}`, 'ringshard', '--next'], {
       env: { ZONE, MACHINE: 'machine' },

@@ -2,24 +2,23 @@
 import { expect, it } from 'vitest';
 import { asClientRequests } from '../../../src/cli/transfer/follow/client-request.js';
 import { Lag } from '../../../src/cli/transfer/follow/lag.js';
-import { POSTPONED_MS, postponed } from '../../../src/cli/transfer/follow/postpone.js';
 import { CommandStream, type Request } from '../../../src/cli/transfer/follow/stream.js';
+import { Suspects } from '../../../src/cli/transfer/follow/suspects.js';
 import { commands } from '../../support/mock-primary.js';
 
-const rewritten = (line: string): string =>
-  postponed(new CommandStream(0).feed(commands(line))[0] as Request, 7).join(' ');
+const FAR = 4_000_000_000_000;
 
 it.each([
-  ['set PX PX ifeq PX px 5 GET', 'set PX PX ifeq PX PXAT +12 GET'],
-  ['SETEX k 2 v', 'SET k v PXAT +2007'],
-  ['EXPIREAT k 2 GT', 'PEXPIREAT k +2000 GT'],
-  ['PEXPIREAT k 9223372036854775807', 'PEXPIREAT k 9223372036854775807'],
-  ['MSETEX 2 a 1 PX 1 PXAT 5', 'MSETEX 2 a 1 PX 1 PXAT +5'],
-  ['HSETEX h FIELDS 1 PX 1 PXAT 5', 'HSETEX h FIELDS 1 PX 1 PXAT +5'],
-  ['RESTORE k 5 payload REPLACE', 'RESTORE k +12 payload REPLACE ABSTTL'],
-  ['RESTORE-ASKING k 0 payload', 'RESTORE k 0 payload'],
-])('postpones %s', (line, expected) => {
-  expect(rewritten(line)).toBe(expected.replace(/\+\d+/, (time) => String(POSTPONED_MS + Number(time))));
+  [`SET a 1 PXAT ${FAR}; HSETEX h PXAT ${FAR} FIELDS 1 f v; RESTORE r 0 x; INCR n`, ''],
+  ['SET a 1 PXAT 5; SET b 1; MSET c 1; DEL d; SELECT 1; SET e 1 KEEPTTL', 'e'],
+  ['INCR early; PEXPIREAT a 5; SUNIONSTORE to b; XGROUP CREATE s g 0', 'a to b s'],
+  ['HPEXPIREAT h 5 FIELDS 1 f', 'h'],
+  ['SETEX relative 9 v', 'relative'],
+  ['RESTORE r 5 x ABSTTL', 'r'],
+])('finds the keys that an early expiry may have changed in %s', (lines, keys) => {
+  const suspects = new Suspects();
+  for (const request of new CommandStream(0).feed(commands(...lines.split('; ')))) suspects.noteCommand(request);
+  expect(suspects.keys?.join(' ')).toBe(keys);
 });
 
 it.each([
@@ -28,15 +27,12 @@ it.each([
     'xadd LIMIT NOMKSTREAM IDMP LIMIT LIMIT limit 5 ACKED MINID 3-0 4-0 f v',
     'xadd LIMIT NOMKSTREAM ACKED MINID 3-0 4-0 f v; XIDMPRECORD LIMIT LIMIT LIMIT 4-0',
   ],
+  ['RESTORE-ASKING k 0 payload', 'RESTORE k 0 payload'],
   ['XADD s IDMPAUTO p 1-0 f v', 'XADD s 1-0 f v'],
   ['XTRIM s MINID = 2-0 LIMIT 0 DELREF', 'XTRIM s MINID = 2-0 DELREF'],
 ])("makes a client's request of %s", (line, expected) => {
   const requests = new CommandStream(0).feed(commands(line)).flatMap(asClientRequests);
   expect(requests.map(({ words }) => words.join(' ')).join('; ')).toBe(expected);
-});
-
-it('refuses a time that looks postponed', () => {
-  expect(() => rewritten(`PEXPIREAT k ${POSTPONED_MS}`)).toThrow("can't be followed");
 });
 
 it('resumes a stream that breaks at any byte, with whole transactions', () => {

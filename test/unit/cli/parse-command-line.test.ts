@@ -230,13 +230,10 @@ describe('cache', () => {
     expect(JSON.stringify(parse(['cache', ...JOIN, '--appendonly', 'yes']))).toContain('add --cluster-storage disk');
   });
 
-  it('is still a config file where there is one of that name', () => {
+  it('is the command also beside a config file of that name, which `serve` reads', () => {
+    expect(parseCommandLine(['serve', 'cache'], {}, () => 'port 7', machine)).toMatchObject({ config: { port: 7 } });
     expect(parseCommandLine(['cache'], {}, () => 'port 7', machine)).toMatchObject({
-      config: { port: 7, maxmemoryPolicy: 'noeviction' },
-      warnings: [expect.stringContaining('rename')],
-    });
-    expect(parseCommandLine(['cache'], {}, () => '{"json": 1}', machine)).toMatchObject({
-      config: { maxmemoryPolicy: 'allkeys-lru' },
+      config: { port: 6379, maxmemoryPolicy: 'allkeys-lru' },
     });
   });
 
@@ -257,10 +254,6 @@ describe('warnings of surprises', () => {
     return line.warnings;
   }
 
-  it.each(['cache plain', 'cache saving', 'cache --include plain'])('%s names its save points', (args) => {
-    expect(warnings(args)).toEqual([expect.stringMatching(/turns on save points.*Set save ""/)]);
-  });
-
   it('names an eviction that maxmemory 0 turns off in Redis', () => {
     expect(warnings('--maxmemory 0 --maxmemory-policy volatile-lru')).toEqual([
       expect.stringMatching(/^--maxmemory 0 is not unlimited here: volatile-lru evicts keys beyond/),
@@ -270,6 +263,8 @@ describe('warnings of surprises', () => {
   it.each([
     'cache',
     'cache never',
+    'cache plain',
+    'cache saving',
     'cache plain --save 60 1',
     'cache plain --appendonly yes',
     'cache plain --join a:1',

@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
 
-const MAIN = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
+const MAIN = join(import.meta.dirname, '../../../dist/main.js');
 const env = { ...process.env, RINGSHARD_PASSWORD: 'hunter2', RINGSHARD_URL: 'redis://:hunter2@127.0.0.1:1' };
 
 it.each(['serve', 'load', 'import', 'export', 'cluster status'])(

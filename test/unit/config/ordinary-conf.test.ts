@@ -5,7 +5,7 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { parseCommandLine } from '../../../src/cli/parse-command-line.js';
 import { textOfBytes } from '../../../src/config/index.js';
 
@@ -38,8 +38,8 @@ function startWith(text: string, ...flags: readonly string[]) {
 
 describe('packaged config files', () => {
   it.each([
-    ['Debian', 'daemonize yes\ncrash-log-enabled yes\nproc-title-template "{title} {listen-addr}"'],
-    ['a systemd unit', 'supervised systemd\nsyslog-enabled yes'],
+    ['Debian', 'daemonize yes\ncrash-log-enabled yes\nalways-show-logo no'],
+    ['a systemd unit', 'supervised systemd\nsyslog-enabled no'],
     ['Valkey 8', 'dual-channel-replication-enabled no\nrepl-diskless-load flush-before-load\nreplica-priority 50'],
     ['Valkey 9', 'rdma-bind 10.0.0.1 10.0.0.2\nmptcp no\ntls-auth-clients-user off\ncluster-databases 1'],
     ['Redis 8', 'loadmodule /usr/local/lib/redis/modules/redisearch.so\nsearch-workers 4\nts-encoding COMPRESSED'],
@@ -50,9 +50,8 @@ describe('packaged config files', () => {
     expect(warnings.at(-1)).toBe(`These options of Redis have no effect here: ${names.join(', ')}`);
   });
 
-  it('a default scorer that only Redis has is a warning', () => {
-    const { warnings } = startWith('search-default-scorer TFIDF');
-    expect(warnings).toContain('search-default-scorer TFIDF: only BM25STD can be made the default');
+  it('a default scorer that only Redis has is refused', () => {
+    expect(() => startWith('search-default-scorer TFIDF')).toThrow('only BM25STD can be the default');
   });
 
   it('a bare CR ends a line, and so a comment', () => {
@@ -69,7 +68,55 @@ describe('packaged config files', () => {
   it('daemonize yes gets its own warning, and a flag overrides it', () => {
     expect(startWith('daemonize yes').warnings[0]).toMatch(/^daemonize yes: the server stays in the foreground/);
     expect(startWith('daemonize yes', '--daemonize', 'no').warnings).toHaveLength(1);
-    expect(startWith('', '--supervised', 'systemd').warnings[0]).toMatch(/^supervised systemd: .*Type=exec$/);
+    expect(() => startWith('', '--daemonize', 'yes')).toThrow('--daemonize yes: the server stays in the foreground');
+  });
+
+  it('refuses to be supervised by a systemd that waits for a notification', () => {
+    vi.stubEnv('NOTIFY_SOCKET', '/run/systemd/notify');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    for (const by of ['systemd', 'auto']) expect(() => startWith(`supervised ${by}`)).toThrow('Type=exec');
+    expect(startWith('supervised no').config.supervised).toBe('no');
+  });
+
+  const CLUSTER = 'join 10.0.0.1:1,10.0.0.2:1,10.0.0.3:1';
+
+  it.each([
+    ['databases 65', ''],
+    ['proto-max-args 15', ''],
+    ['socket-mark-id 7', ''],
+    ['client-default-resp 3', ''],
+    ['maxmemory-clients 5%', ''],
+    ['syslog-enabled yes', ''],
+    ['server-cpulist 0-3', ''],
+    ['oom-score-adj yes', ''],
+    ['locale-collate de_DE.UTF-8', ''],
+    ['unixsocketgroup www-data', ''],
+    ['tls-auto-reload-interval 3600', ''],
+    ['stream-idmp-duration 600', ''],
+    ['import-mode yes', ''],
+    ['bf-error-rate 0.0001', ''],
+    ['search-default-dialect 2', ''],
+    ['min-replicas-to-write 1', ''],
+    ['min-replicas-to-write 2', CLUSTER],
+    ['min-replicas-to-write 1', `${CLUSTER}\nreplicas 1`],
+    ['min-replicas-to-write 1', `${CLUSTER}\nwrite-quorum 1`],
+    ['tls-replication yes', CLUSTER],
+    ['replica-priority 0', CLUSTER],
+    ['cluster-replica-no-failover yes', CLUSTER],
+    ['bind-source-addr 10.0.0.1', CLUSTER],
+    ['cluster-announce-bus-port 31000', CLUSTER],
+    ['cluster-databases 32', CLUSTER],
+  ])('refuses %s, which would not be honoured beside %j', (line, others) => {
+    expect(() => startWith(others)).not.toThrow();
+    expect(() => startWith(`${line}\n${others}`)).toThrow(new RegExp(`:1: .*${line.split(' ')[0]}`));
+  });
+
+  it.each([
+    'databases 64\nlocale-collate C.UTF-8\nbf-error-rate 0.01\nlog-timestamp-format legacy\nrdma-port 0',
+    'replica-priority 0\ntls-replication yes\nbind-source-addr 10.0.0.1',
+    `min-replicas-to-write 1\n${CLUSTER}`,
+  ])('accepts %j, which is honoured or cannot matter', (text) => {
+    expect(() => startWith(text)).not.toThrow();
   });
 
   it('an unsupported value is allowed in the file if a flag overrides it', () => {

@@ -81,11 +81,10 @@ describe('resolveConfig', () => {
     expect(config(flag('maxmemory', '1gb'), flag('shards', '1')).maxmemory).toBe(GIB);
   });
 
-  it('clamps some numbers as Redis does, and warns for effective options', () => {
-    const { config: values, warnings } = resolveConfig(file('hz 0\nrepl-backlog-size 1\ndatabases 1000'), machine);
-    expect(values).toMatchObject({ hz: 1, replBacklogSize: 16 * 1024, databases: 64 });
+  it('clamps some numbers without effect, as Redis does', () => {
+    const { config: values } = resolveConfig(file('hz 0\nrepl-backlog-size 1'), machine);
+    expect(values).toMatchObject({ hz: 1, replBacklogSize: 16 * 1024 });
     expect(config(flag('hz', '1000')).hz).toBe(500);
-    expect(warnings[0]).toBe('databases 1000 is taken as 64');
   });
 
   it('lists all options without effect in one warning', () => {
@@ -154,7 +153,11 @@ describe('resolveConfig', () => {
     [[flag('leaderless-database', '16')], '--leaderless-database 16: the last database is 15'],
     [
       [flag('leaderless-database', '1'), flag('replicas', '3')],
-      '--leaderless-database 1: a partitioned cluster (replicas, join) has no leaderless database; list the nodes in peers instead',
+      '--leaderless-database 1: every node must have all its keys, so the cluster needs replicas all',
+    ],
+    [
+      [flag('leaderless-database', '1'), flag('join', '127.0.0.1:7000')],
+      '--leaderless-database 1: every node must have all its keys, so the cluster needs replicas all',
     ],
     [
       [flag('leaderless-database', '1'), flag('leaderless-dirname', 'appendonlydir')],

@@ -201,7 +201,7 @@ export class DriverGroup {
         stalenessMs: STALENESS_MS,
         maxPendingBytes: 1 << 20,
         idleTickMs: 1000,
-        maxLevel: this.#ids.length > 1 ? 2 : 1,
+        maxLevel: this.#ids.length > 1 ? 11 : 10,
         snapshots: {
           id: node.id,
           minBytes: this.#options.snapshotBytes ?? 0,
@@ -290,8 +290,6 @@ export class DriverGroup {
     const { id } = node;
     return {
       ...ALONE,
-      takesChunksAhead: () => true,
-      hasForwardLeases: (other) => other !== id,
       hasFasterPeer: id === 'n0' && this.#options.slowTick === 'known',
       send: (messages) => {
         for (const message of messages) {
@@ -324,7 +322,7 @@ export class DriverGroup {
       },
       isConnected: () => true,
       // The level rises in the middle of a run, among its faults.
-      maxLevelOf: () => (this.#isUpgraded ? 2 : 1),
+      maxLevelOf: () => (this.#isUpgraded ? 11 : 10),
       close: () => {},
     };
   }
@@ -558,7 +556,7 @@ export class DriverGroup {
     for (const { driver } of this.#nodes)
       this.seen.agreed = Math.max(this.seen.agreed, driver?.parts.compaction.status().agreedIndex ?? 0);
     for (const node of this.#nodes) {
-      if (this.#isUpgraded && node.driver?.parts.applier.level !== 2)
+      if (this.#isUpgraded && node.driver?.parts.applier.level !== 11)
         throw new Error(`${node.id} has missed the new level`);
       if (node.made.length !== first.made.length) throw new Error(`${node.id} has come to ${node.made.length}`);
     }

@@ -33,5 +33,5 @@ it.each([
 it('a bound is rounded up to an eighth of a power of two', () => {
   const { exports } = new Stack().parts.acceptor.engine;
   const sizes = [0, 1024, 1025, 1152, 1153, 2047, 2 ** 32, Number.POSITIVE_INFINITY];
-  expect(sizes.map((bytes) => exports.boundCode(bytes))).toEqual([1, 56, 57, 57, 58, 64, 232, 255]);
+  expect(sizes.map((bytes) => exports.sizeCode(bytes))).toEqual([1, 56, 57, 57, 58, 64, 232, 255]);
 });

@@ -1,8 +1,10 @@
 /** Keys that are written now and read later, in a cache that is full of keys that were popular once. */
+
 import { describe, expect, it } from 'vitest';
 import { checkQueues } from '../../support/queues.js';
 import { Random } from '../../support/random.js';
 import type { Arg } from '../../support/resp.js';
+import { ifThorough } from '../../support/seed.js';
 import { Stack, type StackOptions } from '../../support/stack.js';
 import { names } from '../../support/values.js';
 
@@ -10,7 +12,7 @@ const MIB = 1024 ** 2;
 const VALUE = 'x'.repeat(1000);
 /** The keys with VALUE in a hundredth of the memory. */
 const STEP = 150;
-const POLICIES = ['allkeys-lru', 'allkeys-lfu', 'volatile-lru'] as const;
+const POLICIES = ['allkeys-lru', 'allkeys-lfu', ...ifThorough('volatile-lru')] as const;
 
 const set = (key: string, value = VALUE): Arg[] => ['SET', key, value, 'EX', 3600];
 const write = (stack: Stack, keys: readonly string[], value = VALUE) =>

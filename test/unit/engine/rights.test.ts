@@ -82,7 +82,7 @@ describe.each([1, 3])('a restricted user, with %i shards', (shards) => {
     const change = (rules: string) => {
       const { access } = stack;
       const user = access.users.put(atOnce(access.users.draft('alice', rules.split(' '))) as never);
-      atOnce(access.changed(user));
+      atOnce(access.changed(new Set([user])));
     };
     change('resetkeys ~bar');
     expect(await line(stack, client, 'GET bar')).toBe('$1\r\nd\r\n');

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { typedSerializer } from '../../../src/library/adapters/typed-serializer.js';
+import { typedSerializer } from '../../../src/library/embed/serializers.js';
 
 const { parse, stringify } = typedSerializer;
 const INTEGERS = [Int8Array, Uint8Array, Uint8ClampedArray, Int16Array, Uint16Array, Int32Array, Uint32Array];

@@ -1,5 +1,8 @@
 /** How CI evaluates test reports. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 // @ts-expect-error scripts are plain JavaScript
 import { filesToRepeat, judge as judgeAll, readReport } from '../../../scripts/ci/outcome.mjs';
@@ -7,7 +10,7 @@ import { filesToRepeat, judge as judgeAll, readReport } from '../../../scripts/c
 type Tests = Readonly<Record<string, 'passed' | 'failed' | 'skipped'>>;
 
 const START = { files: ['a.test.ts', 'b.test.ts'] };
-const TIMEOUT = 'Error: Test timed out in 120000ms.';
+const TIMEOUT = 'TestTimeoutError: Test timed out in 120000ms.';
 const END = { errors: [] };
 
 function result(file: string, tests: Tests, outside: readonly string[] = [], causes = [TIMEOUT]): object {
@@ -71,6 +74,23 @@ describe('a test that has timed out', () => {
   it('has its file rerun, and counts as failed without a rerun result', () => {
     expect(filesToRepeat(FAILED)).toEqual(['b.test.ts']);
     expect(judge(FAILED, [])).toEqual({ passed: 3, failed: ['b.test.ts > two'], flaky: [] });
+  });
+
+  it('is recognized in the report of the installed vitest, in a test and in a hook', () => {
+    using folder = mkdtempDisposableSync(join(tmpdir(), 'ringshard-ci-'));
+    const files = {
+      'test.test.js': "it('hangs', () => new Promise(() => {}), 1);",
+      'hook.test.js': "beforeAll(() => new Promise(() => {}), 1); it('waits', () => {});",
+      'wrong.test.js': "it('is wrong', () => expect(1).toBe(2), 0);",
+    };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder.path, name), text);
+    const root = join(import.meta.dirname, '../../..');
+    const flags = ['--globals', '--no-isolate', '--maxWorkers=1', `--reporter=${root}/scripts/ci/reporter.mjs`];
+    const env = { CI_REPORT: join(folder.path, 'report') };
+    spawnSync(process.execPath, [`${root}/node_modules/vitest/vitest.mjs`, 'run', ...flags], { cwd: folder.path, env });
+    const run = readReport(readFileSync(env.CI_REPORT, 'utf8'), false);
+    expect(run.results.size).toBe(3);
+    expect(filesToRepeat(run).toSorted()).toEqual(['hook.test.js', 'test.test.js']);
   });
 
   it('is flaky and counts as passed if the rerun passes', () => {

@@ -66,10 +66,8 @@ export class InProcessClient {
       reply: (reply) => this.#answer(reply),
       push: () => {},
     });
-    let noteClosed = () => {};
-    this.closed = new Promise((resolve) => {
-      noteClosed = resolve;
-    });
+    const { promise, resolve: noteClosed } = Promise.withResolvers<void>();
+    this.closed = promise;
     const events = {
       received: (bytes: Buffer) => parser.feed(bytes),
       drained: () => this.#drained(),

@@ -39,7 +39,6 @@ export class InProcessConnection {
   readonly #events: InProcessEvents;
   readonly #socket: InProcessSocket;
   readonly #connection: Connection;
-  readonly #readBuffer: Uint8Array;
   readonly client: Client;
   /** Chunks not yet passed to the acceptor. `#at` is the read offset in the first. */
   #waiting: Uint8Array[] = [];
@@ -62,7 +61,6 @@ export class InProcessConnection {
     });
     const refusal = isOwn ? undefined : clients.refuse(this.#socket);
     if (refusal !== undefined) throw new Error(refusal.replace(/^ERR /, ''));
-    this.#readBuffer = acceptor.input.readBuffer;
     // In-process clients need no password.
     this.#connection = acceptor.open(this.#socket, CONN_AUTHENTICATED);
     clients.opened(this.#connection, isOwn);
@@ -140,13 +138,14 @@ export class InProcessConnection {
 
   /** Fills the read buffer from the queue and returns the byte count. */
   #fill(): number {
-    const { length } = this.#readBuffer;
+    const { readBuffer } = this.#parts.acceptor.input;
+    const { length } = readBuffer;
     let filled = 0;
     while (filled < length) {
       const first = this.#waiting[0];
       if (first === undefined) break;
       const bytes = Math.min(first.byteLength - this.#at, length - filled);
-      copyBytes(this.#readBuffer, filled, first, this.#at, bytes);
+      copyBytes(readBuffer, filled, first, this.#at, bytes);
       filled += bytes;
       this.#at += bytes;
       if (this.#at !== first.byteLength) break;

@@ -3,8 +3,10 @@
  *
  * Next: client.ts, which parses the replies and settles the calls.
  */
+
 import { performance } from 'node:perf_hooks';
 import type { ClientSocket } from '../../../base/socket/client-socket.js';
+import { asBuffer } from '../../../base/system/bytes.js';
 
 export interface InProcessSocketEvents {
   /** Receives reply bytes, which are valid only during the call. */
@@ -51,8 +53,8 @@ export class InProcessSocket implements ClientSocket {
   }
 
   write(bytes: Uint8Array, taken?: () => void): boolean {
-    const { buffer, byteOffset, byteLength } = bytes;
-    const piece = Buffer.from(buffer, byteOffset, byteLength);
+    const { byteLength } = bytes;
+    const piece = asBuffer(bytes);
     this.bytesWritten += byteLength;
     this.#given += byteLength;
     if (this.#stopped || this.#waiting.length !== 0 || this.#given > AT_ONCE) {

@@ -5,7 +5,14 @@
 
 import { spelledNames } from '../../../config/commands/spelling.js';
 import { type Command, commandById } from '../../../config/commands/table.js';
-import { ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } from '../../../engine/layout/batch.js';
+import {
+  ARG_EXTERNAL,
+  ARG_LENGTH,
+  FRAME_ARGC,
+  FRAME_COMMAND,
+  FRAME_HEADER,
+  FRAME_SIZE,
+} from '../../../engine/layout/batch.js';
 import { CHUNK_HEADER, CHUNK_USED } from '../../../engine/layout/chunk.js';
 import { CONN_MONITOR } from '../../../engine/layout/connection.js';
 import { FrameArguments, spellingOf } from '../../../rings/messages/frames.js';
@@ -31,7 +38,8 @@ function addName(lines: MonitorLines, command: Command, spelling: number): void 
 }
 
 /** Adds the arguments from index `first` on. Returns how many did not fit. */
-function addArguments(lines: MonitorLines, { bytes, unsigned }: Engine, frame: number, first = 0): number {
+function addArguments(lines: MonitorLines, engine: Engine, frame: number, first = 0): number {
+  const { bytes, unsigned } = engine.viewsUpTo(frame + engine.wordAt(frame + FRAME_SIZE));
   const count = unsigned[(frame + FRAME_ARGC) >>> 2] as number;
   let at = frame + FRAME_HEADER;
   let index = 0;
@@ -43,7 +51,7 @@ function addArguments(lines: MonitorLines, { bytes, unsigned }: Engine, frame: n
       at += 4 + ((length + 3) & ~3);
     } else {
       const chunk = unsigned[(at + 4) >>> 2] as number;
-      if (index >= first) lines.word(bytes, chunk + CHUNK_HEADER, length, unsigned[(chunk + CHUNK_USED) >>> 2]);
+      if (index >= first) lines.word(engine.bytes, chunk + CHUNK_HEADER, length, engine.wordAt(chunk + CHUNK_USED));
       at += 8;
     }
   }

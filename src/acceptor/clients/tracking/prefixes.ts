@@ -1,5 +1,6 @@
 /** Broadcast-mode tracking: for each prefix, the watching clients and the keys changed in this turn. */
 
+import { mayRead } from '../../acl/check.js';
 import type { Name } from '../../pubsub/delivery.js';
 import type { Client } from '../client.js';
 
@@ -19,8 +20,7 @@ export class Prefixes {
   }
 
   add(name: Name, client: Client): void {
-    const prefix = this.#prefixes.get(name) ?? { clients: new Set(), keys: new Map() };
-    this.#prefixes.set(name, prefix);
+    const prefix = this.#prefixes.getOrInsertComputed(name, () => ({ clients: new Set(), keys: new Map() }));
     prefix.clients.add(client);
   }
 
@@ -43,8 +43,8 @@ export class Prefixes {
   }
 
   /**
-   * Calls `notify` with the changed keys for each client of each prefix, then clears them. `isOwn` says that the client
-   * may have changed one of them itself.
+   * Calls `notify` with the changed keys for each client of each prefix, then clears them. A client hears only of keys
+   * that its user may read. `isOwn` says that the client may have changed one of them itself.
    */
   flush(notify: (client: Client, keys: readonly Name[], isOwn: boolean) => void): void {
     for (const { clients, keys } of this.#prefixes.values()) {
@@ -52,7 +52,9 @@ export class Prefixes {
       const all = [...keys.keys()];
       for (const client of clients) {
         const includesOwn = client.tracking?.noLoop !== true;
-        const changed = includesOwn ? all : all.filter((key) => keys.get(key) !== client);
+        const { user } = client.connection;
+        const readable = user === undefined || user.isUnrestricted ? all : all.filter((key) => mayRead(user, key));
+        const changed = includesOwn ? readable : readable.filter((key) => keys.get(key) !== client);
         if (changed.length !== 0) notify(client, changed, includesOwn && this.#writers.has(client));
       }
       keys.clear();

@@ -11,6 +11,7 @@
  * copy of it. Output that the client may not get in one read also begins with a copy.
  */
 
+import { toLatin1 } from '../../../base/system/bytes.js';
 import { CLASS_CHANGES, CLASS_TRACKING, NOTE_ALL_OUTDATED, NOTE_READ } from '../../../engine/layout/note.js';
 import type { KeyNote } from '../../../rings/messages/notes.js';
 import type { Connection } from '../../connection/connection.js';
@@ -115,8 +116,10 @@ export class Tracking implements NoteReader {
   /** Turns tracking on or changes its options. In broadcast mode, existing prefixes are kept. */
   enable(client: Client, mode: TrackingMode, prefixes: readonly Name[]): void {
     const own = client.tracking?.prefixes ?? new Set<Name>();
-    const queue = this.#queues.get(client) ?? new InvalidationQueue(client.connection, this.#options.allocator);
-    this.#queues.set(client, queue);
+    const queue = this.#queues.getOrInsertComputed(
+      client,
+      () => new InvalidationQueue(client.connection, this.#options.allocator),
+    );
     client.tracking = { ...mode, prefixes: own, caching: false, isBroken: false };
     for (const prefix of mode.broadcast && prefixes.length === 0 ? [''] : prefixes) {
       own.add(prefix);
@@ -289,5 +292,5 @@ export class Tracking implements NoteReader {
 export function nameOf(key: Uint8Array): Name {
   // A view and a native call cost more than a short key's characters.
   if (key.length <= SHORT_KEY) return Reflect.apply(String.fromCharCode, undefined, key);
-  return Buffer.from(key.buffer, key.byteOffset, key.byteLength).toString('latin1');
+  return toLatin1(key);
 }

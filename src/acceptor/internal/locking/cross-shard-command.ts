@@ -22,7 +22,7 @@ import { REPLY_HEADER } from '../../../engine/layout/reply.js';
 import type { BatchHeader } from '../../../rings/messages/frames.js';
 import type { KeyNote } from '../../../rings/messages/notes.js';
 import { isLastRecord, payloadEnd, readReferences } from '../../../rings/messages/reply-records.js';
-import { copyBetween, type MemoryViews } from '../../../shards/wasm/copy.js';
+import { copyAcross, type Growing } from '../../../shards/wasm/copy.js';
 import type { ShardLinks } from '../../../shards/wasm/cross-shard.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import { readWaitRequest, type WaitRequest } from '../../../shards/wasm/waiting.js';
@@ -141,7 +141,7 @@ export class CrossShardCommand implements ShardLinks {
     const { frames, sender, flags, database, protocol } = this.request;
     const { frame } = frames[0] as FramedPart;
     const port = this.ports[0] as ShardPort;
-    const bytes = this.#acceptor.unsigned[(frame + FRAME_SIZE) >> 2] as number;
+    const bytes = this.#acceptor.wordAt(frame + FRAME_SIZE);
     const result = port.engine.exports.runShortPart(frame, bytes, sender.id, flags, database, protocol, this.#nowMs);
     if (result === SHORT_ENDED) return this.#collect(port);
     if (result === 0) return this.fail(OOM);
@@ -174,7 +174,7 @@ export class CrossShardCommand implements ShardLinks {
     const { exports } = port.engine;
     if (part.address === 0) {
       const { isDivided, sender, flags, database, protocol } = this.request;
-      const bytes = this.#acceptor.unsigned[(frame + FRAME_SIZE) >> 2] as number;
+      const bytes = this.#acceptor.wordAt(frame + FRAME_SIZE);
       part.epoch = port.epoch;
       part.address = exports.openPart(frame, bytes, isDivided, sender.id, flags, database, protocol);
     }
@@ -198,8 +198,9 @@ export class CrossShardCommand implements ShardLinks {
 
   /** Takes the results of the step that the home has just run. */
   #collect(home: ShardPort): Progress {
-    const { exports, bytes, unsigned, view } = home.engine;
-    if (this.request.mayWait === true) this.wait = readWaitRequest(view, unsigned);
+    const { exports } = home.engine;
+    const { bytes, view } = home.engine.low;
+    if (this.request.mayWait === true) this.wait = readWaitRequest(view, home.engine.unsigned);
     if (this.wait !== undefined) return this.#end();
     const start = DIRECT_OUT + REPLY_HEADER;
     const end = payloadEnd(home.engine, DIRECT_OUT);
@@ -249,8 +250,8 @@ export class CrossShardCommand implements ShardLinks {
     return result;
   }
 
-  copyFrom(target: MemoryViews, to: number, shard: number, from: number, bytes: number): void {
+  copyFrom(target: Growing, to: number, shard: number, from: number, bytes: number): void {
     const source = shard === ACCEPTOR ? this.#acceptor : (this.#byShard[shard] as Part).port.engine;
-    copyBetween(target, to >>> 0, source, from >>> 0, bytes);
+    copyAcross(target, to >>> 0, source, from >>> 0, bytes);
   }
 }

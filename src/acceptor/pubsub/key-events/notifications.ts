@@ -5,6 +5,7 @@
  *   __keyspace@<database>__:<key>     event       K
  *   __keyevent@<database>__:<event>   key         E
  */
+import { asBuffer } from '../../../base/system/bytes.js';
 import {
   CLASS_CHANGES,
   CLASS_EVICTED,
@@ -30,6 +31,7 @@ import { EVENT_NAMES } from './event-names.js';
 import type { NoteReader } from './key-notes.js';
 
 const FIELD_CHANNELS = 'STIV';
+const FIELD_KINDS = ['subkeyspace', 'subkeyevent', 'subkeyspaceitem', 'subkeyspaceevent'];
 
 const counted = (text: string): string => `${text.length}:${text}`;
 
@@ -61,10 +63,10 @@ function publishFields(pubsub: Audience, channels: string, note: KeyNote): void 
 }
 
 /** Decodes a note of CLASS_FIELDS to strings with a character for each byte. */
-function stringsOf({ buffer, byteOffset, byteLength }: Uint8Array): string[] {
-  const bytes = Buffer.from(buffer, byteOffset, byteLength);
+function stringsOf(note: Uint8Array): string[] {
+  const bytes = asBuffer(note);
   const strings: string[] = [];
-  for (let at = 0; at < byteLength;) {
+  for (let at = 0; at < bytes.length;) {
     const end = at + 4 + bytes.readUInt32LE(at);
     strings.push(bytes.toString('latin1', at + 4, end));
     at = end;
@@ -110,7 +112,10 @@ export class KeyspaceNotifications implements NoteReader {
   /** Where they are published. */
   audience: () => Audience;
 
+  readonly #pubsub: PubSub;
+
   constructor(pubsub: PubSub) {
+    this.#pubsub = pubsub;
     this.audience = () => pubsub;
   }
 
@@ -129,14 +134,26 @@ export class KeyspaceNotifications implements NoteReader {
   }
 
   publish(note: KeyNote, audience: Audience): void {
-    if (note.event >> NOTE_CLASS_SHIFT === CLASS_FIELDS) publishFields(audience, this.#fieldChannels, note);
+    if (note.key === undefined) this.#closeSubscribers(note);
+    else if (note.event >> NOTE_CLASS_SHIFT === CLASS_FIELDS) publishFields(audience, this.#fieldChannels, note);
     else this.#publishKey(note, audience);
+  }
+
+  /** An event without its key cannot be published. Only a closed connection tells a subscriber that it has missed one. */
+  #closeSubscribers({ event, database }: KeyNote): void {
+    const close = (kind: string, topic?: string): void =>
+      this.#pubsub.closeSubscribers(`__${kind}@${database}__:${topic ?? ''}`, topic !== undefined);
+    const name = EVENT_NAMES.get(event);
+    if (name !== undefined && this.#byKey) close('keyspace');
+    if (name !== undefined && this.#byEvent) close('keyevent', name);
+    if (event >> NOTE_CLASS_SHIFT !== CLASS_FIELDS) return;
+    for (const letter of this.#fieldChannels) close(FIELD_KINDS[FIELD_CHANNELS.indexOf(letter)] as string);
   }
 
   #publishKey({ event: number, database, key: bytes }: KeyNote, pubsub: Audience): void {
     const event = EVENTS.get(number);
     if (event === undefined || bytes === undefined) return;
-    const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    const key = asBuffer(bytes);
     if (this.#byKey) {
       const channel = `__keyspace@${database}__:${key.toString('latin1')}`;
       pubsub.publish(channel, event.bytes, 0, event.bytes.length);

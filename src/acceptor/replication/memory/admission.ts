@@ -174,11 +174,6 @@ export class Admission {
     return Math.min(config.memoryBudget, this.#group.budget(shardCapacity(config.current)));
   }
 
-  /** The bytes that this node's scripts may store: an equal share of the room. */
-  get scriptRoom(): number {
-    return this.room / this.#options.nodes();
-  }
-
   /** The part of the room that this node uses without measuring, or asking others. */
   #shareOf(room: number): number {
     const nodes = this.#options.nodes();
@@ -270,9 +265,9 @@ export class Admission {
     return tolerance;
   }
 
-  /** The FRAME_BOUND for a size; 0 below the feature level that has bounds. */
+  /** The FRAME_BOUND for a size. */
   boundCode(bytes: number): number {
-    return this.#options.server.acceptor.engine.exports.boundCode(bytes);
+    return this.#options.server.acceptor.engine.exports.sizeCode(bytes);
   }
 
   /** The pages that reads must leave free for admitted writes, in addition to UNASKED_MAX. */

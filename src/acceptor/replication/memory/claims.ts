@@ -1,6 +1,6 @@
 /**
  * The machine memory that nodes have claimed for large writes on their way to the log. The other nodes leave it free.
- * A node has one claim at a time. Nodes of earlier releases neither make nor heed any.
+ * A node has one claim at a time.
  */
 
 import type { Environment } from '../../environment.js';

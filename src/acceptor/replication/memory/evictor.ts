@@ -90,7 +90,6 @@ export class Evictor {
   readonly #gaps = new HeapGaps();
   #isStopped = false;
   #stopsIndexing = false;
-  #plainKinds = 0;
   readonly #patience: Patience;
   /** By database, for those that have had a limit since the options last changed. */
   readonly #patienceIn = new Map<number, Patience>();
@@ -129,17 +128,8 @@ export class Evictor {
   stop(): void {
     this.#isStopped = true;
     this.#limitIndexing(false, 0);
-    this.keepPlain(0);
     for (const end of this.#unlisten) end();
     this.#releaseDatabases();
-  }
-
-  /** Call with what a member that this node leads cannot compress, as PLAIN_... bits. Returns whether that is more now. */
-  keepPlain(kinds: number): boolean {
-    const before = this.#plainKinds;
-    this.#plainKinds = this.#isStopped ? 0 : kinds;
-    for (const { engine } of this.#options.ports) engine.exports.keepPlain(this.#plainKinds);
-    return (this.#plainKinds & ~before) !== 0;
   }
 
   #releaseDatabases(): void {
@@ -176,7 +166,6 @@ export class Evictor {
     let total = 0;
     let live = 0;
     let snapshots = 0;
-    let savedOnlyHere = 0;
     let isFull = false;
     let shardExcess = 0;
     for (const port of ports) {
@@ -184,7 +173,6 @@ export class Evictor {
       total += dataBytes(port);
       live += exports.liveBytes();
       snapshots += exports.snapshotBytes() >>> 0;
-      if (this.#plainKinds !== 0) savedOnlyHere += exports.savedOnlyHere();
       const excess = this.#checkShard(port);
       if (excess === 'full') isFull = true;
       else shardExcess = Math.max(shardExcess, excess);
@@ -193,7 +181,7 @@ export class Evictor {
     this.#hadUnanswered = lane.unanswered !== 0;
     const mayStart = this.#evicts && this.#exhausted.size < ports.length && leads();
     const overshoot = overshootOf(budget);
-    const target = budget - (mayStart ? this.#gaps.toFree(ports, budget, overshoot / 2) + savedOnlyHere : 0);
+    const target = budget - (mayStart ? this.#gaps.toFree(ports, budget, overshoot / 2) : 0);
     // Bytes that a database must evict for its own limit are subtracted, so that other databases lose no keys for them.
     const over = total - this.#checkDatabases() - target;
     if (mayStart && over > 0) this.#spread(over + this.#spareOf(budget));
@@ -216,7 +204,7 @@ export class Evictor {
   #checkShard(port: ShardPort): number | 'full' {
     const { config, lane, leads } = this.#options;
     const { exports } = port.engine;
-    const capacity = shardCapacity(config.current);
+    const capacity = capacityOf(port, config);
     const used = neededBytes(port);
     // All writes in flight may be for this shard.
     const room = capacity - lane.unanswered;
@@ -265,8 +253,7 @@ export class Evictor {
         const bytes = excesses[port.shard] as number;
         if (bytes > 0 && leads()) this.#start(port, bytes + this.#spareOf(limit) / ports.length, database);
       }
-      const patience = this.#patienceIn.get(database) ?? new Patience(this.#options);
-      this.#patienceIn.set(database, patience);
+      const patience = this.#patienceIn.getOrInsertComputed(database, () => new Patience(this.#options));
       const beyondSlack = excess > 0 ? over - slackOf(limit, ports.length) : 0;
       const verdict = patience.judge(excess - overshootOf(limit) / 2, beyondSlack);
       limited.isStuck = verdict === 'refuse';
@@ -330,13 +317,12 @@ export class Evictor {
     if (reply === 0 || (bytes === 0 && Array.isArray(reply))) return true;
     if (!Array.isArray(reply) || reply.length === 0) return false;
     // Listing the victims has updated the shard's rank. They stay if other shards have much older ones.
-    const isForBudget = from === ANY_DATABASE && neededBytes(port) <= shardCapacity(config.current);
+    const isForBudget = from === ANY_DATABASE && neededBytes(port) <= capacityOf(port, config);
     if (isForBudget && !this.#donors().includes(port)) return true;
     const byDatabase = new Map<number, Buffer[]>();
     for (let i = 0; i < reply.length; i += 2) {
       const database = reply[i] as number;
-      const keys = byDatabase.get(database) ?? [];
-      byDatabase.set(database, keys);
+      const keys = byDatabase.getOrInsert(database, []);
       keys.push(reply[i + 1] as Buffer);
     }
     // CONFIG SET may have come in between.
@@ -356,6 +342,11 @@ export class Evictor {
     // An error means that the log refused. Any integer is success: with 0, the keys were already gone.
     return results.every(({ payload }) => payload[0] === 0x3a);
   }
+}
+
+/** The data that a shard may keep. That is less than its addresses allow once the system refuses more memory. */
+function capacityOf({ engine }: ShardPort, config: LiveConfig): number {
+  return Math.min(shardCapacity(config.current), engine.exports.committedCapacity());
 }
 
 /** Snapshot buffers do not count as data. */

@@ -32,7 +32,7 @@ interface Report {
   /** Bytes that every shard can still take: in total, and as one contiguous block. */
   readonly room: number;
   readonly run: number;
-  /** The data that its machine can keep. Infinite for a node of an earlier release, which does not tell. */
+  /** The data that its machine can keep. */
   readonly limit: number;
 }
 
@@ -166,5 +166,5 @@ function readReport(answer: Uint8Array): Report[] {
   const numbers = Buffer.from(answer).toString().split(' ').map(Number);
   if (numbers.length < 5 || !numbers.every(Number.isFinite)) return [];
   const [shards, total, fullest, room, run] = numbers as [number, number, number, number, number];
-  return shards < 1 ? [] : [{ shards, total, fullest, room, run, limit: numbers[5] ?? Number.POSITIVE_INFINITY }];
+  return shards < 1 ? [] : [{ shards, total, fullest, room, run, limit: numbers[5] as number }];
 }

@@ -4,6 +4,7 @@
  */
 
 import { matchesGlob } from '../../../base/glob.js';
+import { asBuffer } from '../../../base/system/bytes.js';
 import type { Name } from '../../pubsub/delivery.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import type { TopicKind } from '../../pubsub/registry.js';
@@ -35,8 +36,9 @@ export function* packNames(names: Iterable<Name | undefined>): Steps<Uint8Array>
   return bytes.subarray(0, at);
 }
 
-export function* eachName({ buffer, byteOffset, length }: Uint8Array): Generator<Name, void> {
-  const bytes = Buffer.from(buffer, byteOffset, length);
+export function* eachName(list: Uint8Array): Generator<Name, void> {
+  const bytes = asBuffer(list);
+  const { length } = list;
   for (let at = 4; at <= length;) {
     const end = at + bytes.readUInt32LE(at - 4);
     yield bytes.toString('latin1', at, end);

@@ -99,6 +99,6 @@ export class EarlierWrites {
   readonly #isWritten = (hash: number): boolean => (this.#lastOn[this.#slotOf(hash)] as number) > this.#settled;
 
   #slotOf(hash: number): number {
-    return (this.#options.engine.unsigned[hash >>> 2] as number) & (SLOTS - 1);
+    return (this.#options.engine.low.unsigned[hash >>> 2] as number) & (SLOTS - 1);
   }
 }

@@ -16,7 +16,7 @@ import type { Engine } from '../../../shards/wasm/engine.js';
 
 /** Calls `visit` with the address and the connection id of each batch that is staged for a shard. */
 export function eachStaged(
-  { exports, unsigned }: Engine,
+  { exports, low: { unsigned } }: Engine,
   shard: number,
   visit: (batch: number, connection: number) => void,
 ): void {
@@ -27,7 +27,7 @@ export function eachStaged(
 
 /** Whether `test` holds for a frame that has keys. It gets the result of `reach` (config/commands/reach.ts). */
 export function someFrame(
-  { halves, unsigned }: Engine,
+  { low: { halves, unsigned } }: Engine,
   batch: number,
   reach: (command: number, args: number) => number,
   test: (frame: number, count: number) => boolean,
@@ -47,7 +47,8 @@ export function someFrame(
 /** Whether `test` holds for the address of a key's hash. `count` arguments of the frame may be keys. */
 export function someHash(engine: Engine, frame: number, count: number, test: (hash: number) => boolean): boolean {
   if (count === 1) return test(frame + FRAME_HASH);
-  const { exports, view } = engine;
+  const { exports } = engine;
+  const { view } = engine.low;
   let low = 0;
   let high = 0;
   do {

@@ -42,7 +42,7 @@ export class SafeTime {
   expireUpTo(ms: number): void {
     if (ms <= this.#shownMs) return;
     this.#shownMs = ms;
-    for (const { engine } of this.#ports) engine.view.setFloat64(CONTROL + SAFE_TIME, ms, true);
+    for (const { engine } of this.#ports) engine.low.view.setFloat64(CONTROL + SAFE_TIME, ms, true);
   }
 
   /** Whether some key may be due at `ms`, and not at the safe time. */

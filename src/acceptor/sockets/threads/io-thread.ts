@@ -6,6 +6,7 @@
  */
 import type { Socket } from 'node:net';
 import { MessageChannel, type MessagePort, type Transferable, Worker } from 'node:worker_threads';
+import { THREAD_LIMITS } from '../../../base/system/thread-limits.js';
 import { TIMER_MAX_MS } from '../../../base/timer.js';
 import { copyBytes, copyWords } from '../../../shards/wasm/copy.js';
 import type { Handshake } from '../../tls/handshakes.js';
@@ -16,7 +17,7 @@ import { type Carrier, ThreadSocket } from './thread-socket.js';
 import type { IoThreadData } from './worker.js';
 
 /** A thread allocates little, and a small young generation keeps its footprint low. */
-const LIMITS = { maxYoungGenerationSizeMb: 4 };
+const LIMITS = { ...THREAD_LIMITS, maxYoungGenerationSizeMb: 4 };
 /** Up to this size `set` is the fastest copy of a whole array. */
 const SET_MAX = 4096;
 

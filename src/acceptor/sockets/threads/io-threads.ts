@@ -1,9 +1,10 @@
 /**
- * Decides which thread serves a new TCP connection. The acceptor keeps none unless it is told to, because their requests
+ * Decides which thread serves a new TCP connection. The acceptor keeps none, because their requests
  * would overtake those that pass through an I/O thread. A thread starts when it gets its first connection.
  */
-import { Socket } from 'node:net';
+
 import { performance } from 'node:perf_hooks';
+import { IS_CURRENT_NODE } from '../../../base/system/runtime.js';
 import type { Environment } from '../../environment.js';
 import { Inbox } from './inbox.js';
 import { IoThread } from './io-thread.js';
@@ -14,11 +15,7 @@ import { IoThread } from './io-thread.js';
  */
 const PLAIN_SHARE = 8;
 
-/** Node.js marks the classes that `postMessage` can transfer with a symbol that it does not export. */
-export function canTransferSockets(): boolean {
-  const names = Object.getOwnPropertySymbols(Socket.prototype).map(({ description }) => description);
-  return process.platform !== 'win32' && names.includes('messaging_transfer_symbol');
-}
+export const CAN_TRANSFER_SOCKETS: boolean = IS_CURRENT_NODE && process.platform !== 'win32';
 
 export class IoThreads {
   readonly #environment: Environment;
@@ -26,8 +23,6 @@ export class IoThreads {
   readonly #inbox: Inbox;
   /** How many threads may run. */
   #most = 0;
-  /** The open sockets that the acceptor serves itself. The listeners count them. */
-  kept = 0;
 
   /** `awaitsReplies`: see `PaceOptions`. */
   constructor(environment: Environment, awaitsReplies: () => boolean) {
@@ -44,9 +39,9 @@ export class IoThreads {
     const { config, log } = this.#environment;
     // As in Redis, the main thread counts as one.
     const wanted = config.current.ioThreads - 1;
-    if (canTransferSockets()) this.#most = wanted;
+    if (CAN_TRANSFER_SOCKETS) this.#most = wanted;
     else if (wanted !== 0) {
-      log.notice('Going on without I/O threads: they need Node.js 24.20 or later, on a system other than Windows', {
+      log.notice('Going on without I/O threads: they need Node.js 26.10 or later, on a system other than Windows', {
         node: process.versions.node,
       });
     }
@@ -59,7 +54,7 @@ export class IoThreads {
 
   /** Returns the thread for a socket that has just been accepted, or undefined if the acceptor keeps it. */
   choose(isSecure: boolean): IoThread | undefined {
-    if (this.#most === 0 || this.kept < this.#environment.config.current.ioThreadsMinClients) return undefined;
+    if (this.#most === 0) return undefined;
     let least: IoThread | undefined;
     for (const thread of this.#threads) {
       if (thread.size < (isSecure ? 1 : PLAIN_SHARE)) return thread;

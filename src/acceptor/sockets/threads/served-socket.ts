@@ -4,6 +4,7 @@ import type { TLSSocket } from 'node:tls';
 import type { ClientSocket } from '../../../base/socket/client-socket.js';
 import { PlainSocket } from '../../../base/socket/plain-socket.js';
 import { takeOver } from '../../../base/socket/take-over.js';
+import { ownCopy, SHORT_BYTES } from '../../connection/kept-bytes.js';
 import type { ByteRange, WritePool } from '../../connection/write-pool.js';
 import type { HandshakeResult } from '../../tls/handshakes.js';
 import { CLOSE, CONFIRM, CONFIRM_OUTPUT_BYTES, DATA, END, FAILED, OPENED, PAYLOAD_MAX, RESUMED } from './records.js';
@@ -98,13 +99,21 @@ export class ServedSocket {
   }
 
   write(from: Uint8Array, start: number, length: number): void {
-    this.#shared.pool.write(this.#writer as ClientSocket, from, start, length);
+    const writer = this.#writer as ClientSocket;
+    // Each short write to a stalled socket could keep another slab of the pool.
+    if (length <= SHORT_BYTES && writer.writableLength !== 0) writer.write(ownCopy(from, start, length));
+    else this.#shared.pool.write(writer, from, start, length);
     this.#noteWritten(length);
   }
 
   /** Writes several ranges with one system call. They have `length` bytes together, at most WRITE_MAX. */
   writeTogether(ranges: readonly ByteRange[], length: number): void {
-    this.#shared.pool.writeTogether(this.#writer as ClientSocket, ranges);
+    const writer = this.#writer as ClientSocket;
+    if (length <= SHORT_BYTES && writer.writableLength !== 0) {
+      for (const range of ranges) this.write(range.from, range.start, range.length);
+      return;
+    }
+    this.#shared.pool.writeTogether(writer, ranges);
     this.#noteWritten(length);
   }
 

@@ -8,6 +8,7 @@ import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import type { ClientSocket } from '../../../base/socket/client-socket.js';
 import { copyOf } from '../../../shards/wasm/copy.js';
+import { Packer } from '../../connection/kept-bytes.js';
 import type { HandshakeFailure, HandshakeResult } from '../../tls/handshakes.js';
 import {
   CLOSE,
@@ -68,6 +69,7 @@ export class ThreadSocket extends EventEmitter implements ClientSocket {
   #consumed = 0;
   /** Input that has arrived while the socket was paused. The thread's send window limits it. */
   readonly #waiting: (Buffer | typeof END)[] = [];
+  readonly #packer = new Packer();
   #isPaused = true;
   #isEnded = false;
   #isClosed = false;
@@ -174,6 +176,7 @@ export class ThreadSocket extends EventEmitter implements ClientSocket {
         this.emit('data', first);
       }
     }
+    if (this.#waiting.length === 0) this.#packer.release();
   }
 
   /** Handles the current record, which is for this socket. */
@@ -183,7 +186,7 @@ export class ThreadSocket extends EventEmitter implements ClientSocket {
     if (kind === DATA && !mustWait) {
       this.#noteConsumed(value);
       this.onread?.(records, payload, value);
-    } else if (kind === DATA) this.#waiting.push(copyOf(records.bytes, payload, payload + value));
+    } else if (kind === DATA) this.#packer.pack(this.#waiting, records.bytes, payload, value);
     else if (kind === CONFIRM) this.#confirm(value);
     else if (kind === END && mustWait) this.#waiting.push(END);
     else if (kind === END) this.emit('end');

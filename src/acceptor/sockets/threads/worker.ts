@@ -11,6 +11,7 @@ import type { TlsSettings } from '../../tls/settings.js';
 import { listen } from './listen.js';
 import {
   AcceptorBells,
+  CLOSE,
   CLOSE_SOON,
   CONFIRM,
   DATA,
@@ -107,7 +108,13 @@ class Sockets implements Shared {
   }
 
   #open(id: number): void {
-    const { socket: raw, readBytes, tls } = (receiveMessageOnPort(this.#port) as { message: Handover }).message;
+    const handover: Handover | undefined = receiveMessageOnPort(this.#port)?.message;
+    // Without a free file descriptor, Node.js drops the message. That must cost only its own client.
+    if (handover === undefined) {
+      this.signal(CLOSE, id);
+      return;
+    }
+    const { socket: raw, readBytes, tls } = handover;
     const socket = new ServedSocket(this, id, raw, readBytes);
     this.#sockets.set(id, socket);
     if (tls === undefined) {

@@ -33,7 +33,6 @@ const TOO_LONG = Buffer.from('SERVER_ERROR too long\r\n');
 export class UdpListener {
   readonly #options: UdpOptions;
   readonly #sockets: Socket[] = [];
-  readonly #buffer: Uint8Array;
   readonly #free: UdpSession[] = [];
   readonly #busy = new Map<UdpSession, Socket>();
   readonly counts: UdpCounts = { received: 0, malformed: 0, refused: 0, shortened: 0, dropped: 0 };
@@ -42,7 +41,6 @@ export class UdpListener {
 
   constructor(options: UdpOptions) {
     this.#options = options;
-    this.#buffer = options.acceptor.input.readBuffer;
   }
 
   /** Listens on an address; resolves to the port (0 asks for any). */
@@ -120,7 +118,7 @@ export class UdpListener {
     const connection = session.connection as Connection;
     session.requester = requester;
     acceptor.records.setFlag(connection, CONN_UNDECIDED, true);
-    this.#buffer.set(datagram.subarray(HEADER_BYTES));
+    this.#options.acceptor.input.readBuffer.set(datagram.subarray(HEADER_BYTES));
     acceptor.input.received(connection, datagram.length - HEADER_BYTES);
     // A quiet request writes nothing.
     session.checkDone();

@@ -3,8 +3,10 @@
  * scanned repeatedly, in rate-limited steps of tens of microseconds. A pass over a million keys takes twenty seconds
  * and half a percent of a core.
  */
+
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
+import { within } from '../../../base/system/within.js';
 import { commandId } from '../../../config/commands/table.js';
 import { shardOfCursor } from '../../../rings/messages/scan-cursor.js';
 import type { InternalRequests } from '../../internal/internal-requests.js';
@@ -113,10 +115,7 @@ export class BigKeys {
     if (!this.#isWalking) this.#whole = undefined;
     this.#want();
     if (this.#whole === undefined) {
-      const abort = new AbortController();
-      const ended = new Promise<void>((resolve) => this.#onEnd.push(resolve));
-      await Promise.race([ended, delay(waitMs, undefined, { ref: false, signal: abort.signal })]);
-      abort.abort();
+      await within(waitMs, new Promise<void>((resolve) => this.#onEnd.push(resolve)));
     }
     return this.report();
   }

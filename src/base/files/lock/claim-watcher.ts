@@ -2,7 +2,6 @@
 import { claimsIn, readClaim } from './claims.js';
 import type { LockClock } from './clock.js';
 import { judge } from './judge.js';
-import { legacyOwner } from './legacy.js';
 import { nameOf, type Owner, parseOwner, sharesPidNamespace } from './owner.js';
 import { isRunning } from './process.js';
 import { reach } from './socket.js';
@@ -54,13 +53,9 @@ export class ClaimWatcher {
   }
 
   async poll(): Promise<View> {
-    const legacyPid = legacyOwner(this.#directory);
     const staleClaims: StaleClaim[] = [];
     let hasTimedOut = false;
     let other: CurrentOwner | undefined;
-    if (legacyPid !== undefined) {
-      other = { name: `process ${legacyPid}`, isOwn: false, seenAt: this.#clock.monotonic() };
-    }
     for (const name of claimsIn(this.#directory)) {
       const text = readClaim(this.#directory, name);
       if (text === undefined) continue;

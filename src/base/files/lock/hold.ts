@@ -9,7 +9,6 @@ import { HEARTBEAT_TIMEOUT_MS } from './claim-watcher.js';
 import { removeClaim } from './claims.js';
 import type { LockClock } from './clock.js';
 import { DirectoryInUse } from './in-use.js';
-import { removeLegacyLock } from './legacy.js';
 import type { LockSocket } from './socket.js';
 
 const HEARTBEAT_MS = 1000;
@@ -97,10 +96,7 @@ export class DirectoryLock {
     this.#isReleased = true;
     this.#stopHeartbeats();
     const { directory, name, socket } = this.#options;
-    if (this.#lost === undefined) {
-      removeLegacyLock(directory);
-      removeClaim(directory, name);
-    }
+    if (this.#lost === undefined) removeClaim(directory, name);
     socket?.close();
   }
 

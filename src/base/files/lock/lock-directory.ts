@@ -13,7 +13,6 @@ import { claimsIn, makeClaim, nextClaim, readClaim, removeClaim } from './claims
 import { type LockClock, SYSTEM_CLOCK } from './clock.js';
 import { DirectoryLock } from './hold.js';
 import { DirectoryInUse } from './in-use.js';
-import { writeLegacyLock } from './legacy.js';
 import { type Owner, ownerHere } from './owner.js';
 import { listen } from './socket.js';
 
@@ -98,7 +97,6 @@ async function tryAcquire(
     removeClaim(directory, claim.name);
     if (claim.socket !== '') rmSync(join(directory, claim.socket), { force: true });
   }
-  writeLegacyLock(directory);
   if (hasTimedOut) await clock.pause(GRACE_MS);
   hold.guard();
   return hold;

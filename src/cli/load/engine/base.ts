@@ -5,11 +5,17 @@ export const SLACK: usize = 64;
 
 let top: usize = (__heap_base + 15) & ~15;
 
-/** Bump allocator, aligned to 16 bytes. Nothing is ever freed. */
+/** Throws an Error. */
+@external("env", "lacksMemory")
+declare function lacksMemory(): void;
+
+/** Bump allocator, aligned to 16 bytes. The memory grows with it, and nothing is ever freed. */
 export function allocate(bytes: usize): usize {
   const at = top;
   const next = (<u64>at + bytes + SLACK + 15) & ~15;
   if (next >= 0xffff0000) unreachable();
+  const missing = <i32>((next + 0xffff) >> 16) - memory.size();
+  if (missing > 0 && memory.grow(missing) < 0) lacksMemory();
   top = <usize>next;
   return at;
 }

@@ -101,7 +101,7 @@ export class Collector {
     }
     const second = secondOf(interval);
     this.#reported[thread] = second;
-    this.#pending.set(second, [...(this.#pending.get(second) ?? []), interval]);
+    this.#pending.getOrInsert(second, []).push(interval);
     this.#emit();
   }
 

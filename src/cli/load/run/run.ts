@@ -84,10 +84,7 @@ class Run {
 
   async execute(): Promise<Outcome> {
     // Before the measurement there is no run to stop, so an interrupt rejects the pending wait.
-    let rejectWait: (error: Error) => void = () => {};
-    const interrupted = new Promise<never>((_, reject) => {
-      rejectWait = reject;
-    });
+    const { promise: interrupted, reject: rejectWait } = Promise.withResolvers<never>();
     interrupted.catch(() => {});
     const stop = () => {
       this.#isInterrupted = true;

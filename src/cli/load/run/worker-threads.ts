@@ -2,6 +2,7 @@
 
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { Piscina } from 'piscina';
+import { THREAD_LIMITS } from '../../../base/system/thread-limits.js';
 import type { Plan } from '../plan/plan.js';
 import { compileLoadEngine } from '../worker/load-engine.js';
 import type { Report, Topology, WorkerCommand, WorkerTask } from '../worker/messages.js';
@@ -25,6 +26,7 @@ export class WorkerThreads {
       filename: new URL('../worker/worker.js', import.meta.url).href,
       minThreads: threads,
       maxThreads: threads,
+      resourceLimits: THREAD_LIMITS,
       concurrentTasksPerWorker: 1,
     });
     const module = compileLoadEngine();

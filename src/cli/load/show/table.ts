@@ -1,10 +1,16 @@
 /** Terminal helpers: colours, borderless tables, and escaping. */
+import { styleText } from 'node:util';
 import Table from 'cli-table3';
-import pc from 'picocolors';
 
-export type Colors = ReturnType<typeof pc.createColors>;
+const STYLES = ['bold', 'dim', 'green', 'red', 'yellow'] as const;
 
-export const colorsOf = (enabled: boolean): Colors => pc.createColors(enabled);
+export type Colors = Readonly<Record<(typeof STYLES)[number], (text: string) => string>>;
+
+export function colorsOf(enabled: boolean): Colors {
+  const paint = (style: keyof Colors) => (text: string) =>
+    enabled ? styleText(style, text, { validateStream: false }) : text;
+  return Object.fromEntries(STYLES.map((style) => [style, paint(style)])) as Colors;
+}
 
 /** True for a terminal, unless NO_COLOR is set or TERM is dumb. */
 export function hasColors(stream: { readonly isTTY?: boolean }, environment: NodeJS.ProcessEnv = process.env): boolean {

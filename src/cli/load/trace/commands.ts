@@ -88,6 +88,9 @@ export class RecordedCommands {
       for (const one of words.slice(1)) this.#addCommand([single, one], { ...origin, weight: one.length });
     } else if (name === 'append' && words[3] === 'XX') {
       this.#addRequest('inspect', [key], ['EVAL', APPEND_IF_EXISTS, '1', ...words.slice(1, 3)], origin);
+    } else if (name === 'cache.lease' && isWord(words[2] ?? '', 'write')) {
+      // The CACHE.SET that follows has the whole write.
+      this.#sink.skip('CACHE.LEASE', false);
     } else if (name === 'cache.get' || name === 'cache.lease' || name === 'cache.blease') {
       this.#addCacheRead(name, words, origin);
     } else {

@@ -46,6 +46,8 @@ export class Leases {
     const leased = leaseAt < 0 ? undefined : this.#open.get(idOf(words[1] as string, database))?.tags;
     const tags = tagsAt < 0 ? (leased ?? []) : words.slice(tagsAt + 1);
     if (leaseAt >= 0) head.splice(leaseAt, 2);
+    const turnAt = indexOf(head, 'TURN', 3);
+    if (turnAt >= 0) head.splice(turnAt, 2);
     if (tags.length !== 0) return [...head, 'TAGS', ...tags];
     return head.slice(3).every((word) => /^([ep]x(at)?|\d+)$/i.test(word)) ? head.with(0, 'SET') : head;
   }

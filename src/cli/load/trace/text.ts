@@ -1,6 +1,9 @@
-/** Turns the bytes of a trace into text: decompresses gzip, drops a byte-order mark, converts UTF-16 to UTF-8. */
+/** Turns the bytes of a trace into text: decompresses them, drops a byte-order mark, converts UTF-16 to UTF-8. */
+
 import { pipeline, Readable } from 'node:stream';
-import { createGunzip } from 'node:zlib';
+import { createGunzip, createZstdDecompress } from 'node:zlib';
+import { IS_CURRENT_NODE } from '../../../base/system/runtime.js';
+import { orderOfUtf16 } from '../../../config/text/text-file.js';
 import { TraceError } from './request.js';
 
 type Chunks = AsyncIterable<Buffer>;
@@ -20,22 +23,17 @@ const UNREADABLE: readonly (readonly [RegExp, string])[] = [
 /** The pieces have one byte per character, so that binary keys stay as they are. */
 export async function* textOf(bytes: Chunks): AsyncGenerator<string> {
   let [start, chunks] = await peek(bytes);
-  if (start.startsWith('1f8b')) [start, chunks] = await peek(gunzip(chunks));
+  if (start.startsWith('1f8b')) [start, chunks] = await peek(decompress(chunks, 'gzip'));
+  else if (start.startsWith('28b52ffd') && IS_CURRENT_NODE) [start, chunks] = await peek(decompress(chunks, 'zstd'));
   for (const [pattern, message] of UNREADABLE) if (pattern.test(start)) throw new TraceError(message);
-  const encoding = utf16Of(start);
-  const decoder = encoding === undefined ? undefined : new TextDecoder(encoding);
+  const order = orderOfUtf16(Buffer.from(start, 'hex'));
+  const decoder = order === undefined ? undefined : new TextDecoder(order === 'little' ? 'utf-16le' : 'utf-16be');
   let from = start.startsWith('efbbbf') ? 3 : 0;
   for await (const chunk of chunks) {
     const plain = decoder === undefined ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }));
     yield plain.toString('latin1', from);
     from = 0;
   }
-}
-
-/** Without a byte-order mark, UTF-16 shows in two Latin characters that each have a zero byte. */
-function utf16Of(start: string): string | undefined {
-  if (/^(fffe|..00..00)/.test(start)) return 'utf-16le';
-  return /^(feff|00..00..)/.test(start) ? 'utf-16be' : undefined;
 }
 
 /** The first bytes in hexadecimal, and all chunks, of which the first has those bytes. */
@@ -54,13 +52,14 @@ async function peek(chunks: Chunks): Promise<[string, Chunks]> {
   return [first.toString('hex', 0, START_BYTES), all()];
 }
 
-async function* gunzip(chunks: Chunks): AsyncGenerator<Buffer> {
+async function* decompress(chunks: Chunks, format: 'gzip' | 'zstd'): AsyncGenerator<Buffer> {
+  const stream = (format === 'gzip' ? createGunzip : createZstdDecompress)({ chunkSize: CHUNK_BYTES });
   try {
     // The iteration gets the pipeline's errors too.
-    yield* pipeline(Readable.from(chunks, { objectMode: false }), createGunzip({ chunkSize: CHUNK_BYTES }), () => {});
+    yield* pipeline(Readable.from(chunks, { objectMode: false }), stream, () => {});
   } catch (error) {
     const { code = '', message } = error as NodeJS.ErrnoException;
-    if (!code.startsWith('Z_')) throw error;
-    throw new TraceError(`the gzip data is ${code === 'Z_BUF_ERROR' ? 'cut off' : `damaged (${message})`}`);
+    if (!/^Z(STD)?_/.test(code)) throw error;
+    throw new TraceError(`the ${format} data is ${code === 'Z_BUF_ERROR' ? 'cut off' : `damaged (${message})`}`);
   }
 }

@@ -1,6 +1,7 @@
 /** Instantiates the load engine's Wasm module and types its exports. One instance per thread. */
 
 import { readFileSync } from 'node:fs';
+import { bufferOf, lacksMemory, MEMORIES_GROW } from '../../../base/system/growing-memory.js';
 
 /** See engine/index.ts. Times are microseconds since the run began. */
 export interface LoadEngineExports {
@@ -115,10 +116,12 @@ export interface RequestSource {
 }
 
 /**
- * 4 GiB of address space; only written pages become resident. The memory is not shared, because sockets read and write
- * it directly, which Node.js guarantees only for non-shared memory.
+ * 4 GiB of address space, into which the memory grows. It is not shared, because sockets read and write it directly,
+ * which Node.js guarantees only for non-shared memory.
  */
 const PAGES = 65536;
+/** `initialMemory` in asconfig.load.json. */
+const FIRST_PAGES = 16;
 /** Error texts are truncated to this many bytes. */
 const TEXT_MAX = 200;
 
@@ -136,10 +139,11 @@ export class LoadEngine {
   #source: RequestSource | undefined;
 
   constructor(module: WebAssembly.Module, onFailed: OnFailed) {
-    const memory = new WebAssembly.Memory({ initial: PAGES, maximum: PAGES });
-    this.bytes = Buffer.from(memory.buffer);
-    this.words = new Uint32Array(memory.buffer);
-    this.doubles = new Float64Array(memory.buffer);
+    const memory = new WebAssembly.Memory({ initial: MEMORIES_GROW ? FIRST_PAGES : PAGES, maximum: PAGES });
+    const buffer = bufferOf(memory);
+    this.bytes = Buffer.from(buffer);
+    this.words = new Uint32Array(buffer);
+    this.doubles = new Float64Array(buffer);
     const failed = (connection: number, kind: number, operation: number, text: number, length: number) =>
       onFailed(connection, kind, operation, this.#text(text >>> 0, length));
     const abort = () => {
@@ -147,7 +151,7 @@ export class LoadEngine {
     };
     const write = (id: number, at: number) => this.#source?.write(id, at >>> 0);
     const outcome = (id: number, code: number, bytes: number) => this.#source?.onOutcome(id, code, bytes >>> 0);
-    const instance = new WebAssembly.Instance(module, { env: { memory, abort, failed, write, outcome } });
+    const instance = new WebAssembly.Instance(module, { env: { memory, abort, lacksMemory, failed, write, outcome } });
     this.exports = instance.exports as unknown as LoadEngineExports;
   }
 

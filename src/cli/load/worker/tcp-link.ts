@@ -4,6 +4,7 @@
  */
 
 import type { Socket } from 'node:net';
+import { HAS_ONREAD } from '../../../base/system/runtime.js';
 import type { Address, Dialer } from '../../shared/dialer.js';
 import { EVENT_BROKEN, EVENT_CLOSING, FAIL_PROTOCOL, FAIL_RESET } from '../engine/layout.js';
 import type { Handshake } from './handshake.js';
@@ -11,8 +12,6 @@ import type { Link, LinkOwner } from './link.js';
 import type { LoadEngine } from './load-engine.js';
 import type { WritePool } from './write-pool.js';
 
-/** Only Node.js is known to read into the buffer of a socket's `onread` option. */
-const HAS_ONREAD = process.versions.bun === undefined && process.versions.deno === undefined;
 const BACKOFF_MIN_MS = 10;
 const BACKOFF_MAX_MS = 1000;
 const NOTHING = new Uint8Array(0);

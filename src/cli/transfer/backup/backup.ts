@@ -2,23 +2,24 @@
  * `ringshard backup` (docs/operate/backups.md) downloads a snapshot of each group. Bins may move meanwhile, so each
  * snapshot says which it has, and groups are asked again until every bin is in one.
  */
+
 import { renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listDirectory } from '../../../base/files/list-directory.js';
 import { makeDirectory, syncDirectory } from '../../../base/files/sync-directory.js';
+import { sum } from '../../../base/sum.js';
 import { BINS } from '../../../engine/layout/bins.js';
 import { COVERAGE_FIELD } from '../../../lifecycle/snapshot/file.js';
 import { readHead } from '../../../lifecycle/snapshot/load/head.js';
 import { compileEngine } from '../../../shards/wasm/load.js';
-import type { Dialer } from '../../shared/dialer.js';
 import { raise, STOP_SIGNALS } from '../../shared/signals.js';
 import type { Address } from '../address.js';
 import { FileSource } from '../file-source.js';
 import { Link } from '../link.js';
 import { newCodec } from '../source.js';
 import { checkedCount } from './count.js';
-import { downloadGroup, GroupFailure } from './download.js';
+import { type DownloadOptions, downloadGroup, GroupFailure } from './download.js';
 import { findGroups, type Group } from './groups.js';
 import { type BackupFile, checksumOf, keyFilter, writeManifest } from './manifest.js';
 
@@ -41,37 +42,23 @@ interface Totals {
   readonly bytes: number;
 }
 
-interface Result extends Totals {
-  /** The node at the address has keys in a disk cache, which no snapshot contains. */
-  readonly hasColdKeys: boolean;
-}
-
 /** The directory must be empty or missing. After a failure or a signal, it is empty. */
-export async function backUp(
-  address: Address,
-  dialer: Dialer,
-  directory: string,
-  onBytes: (bytes: number) => void,
-): Promise<Result> {
-  const [server, disk] = await Link.use(
-    address,
-    dialer,
-    async (link) => [await link.info('server'), await link.info('diskcache')] as const,
-  );
+export async function backUp(address: Address, directory: string, options: DownloadOptions): Promise<Totals> {
+  const server = await Link.use(address, options.dialer, (link) => link.info('server'));
   // The snapshot of another server may be that of one shard, and would pass for all keys.
   if (!server.has('ringshard_version'))
     throw new Error("this server is not ringshard: 'ringshard export' writes its keys to a file");
   makeDirectory(directory);
   if (listDirectory(directory).length !== 0)
     throw new Error(`${directory} is not empty: each backup needs a directory of its own`);
-  const backup = new Backup(address, dialer, directory, onBytes);
+  const backup = new Backup(address, directory, options);
   const onSignal = (signal: NodeJS.Signals): void => {
     backup.remove();
     raise(signal);
   };
   for (const signal of STOP_SIGNALS) process.once(signal, onSignal);
   try {
-    return { ...(await backup.run()), hasColdKeys: Number(disk.get('disk_cache_keys')) > 0 };
+    return await backup.run();
   } catch (error) {
     backup.remove();
     throw error;
@@ -90,19 +77,17 @@ export function chooseSnapshots<One extends Pick<Snapshot, 'coverage'>>(all: rea
 
 class Backup {
   readonly #address: Address;
-  readonly #dialer: Dialer;
   readonly #directory: string;
-  readonly #onBytes: (bytes: number) => void;
+  readonly #options: DownloadOptions;
   /** Oldest first. */
   readonly #snapshots: Snapshot[] = [];
   /** The size of each download that has begun, by the name of its file. */
   readonly #sizes = new Map<string, number>();
 
-  constructor(address: Address, dialer: Dialer, directory: string, onBytes: (bytes: number) => void) {
+  constructor(address: Address, directory: string, options: DownloadOptions) {
     this.#address = address;
-    this.#dialer = dialer;
     this.#directory = directory;
-    this.#onBytes = onBytes;
+    this.#options = options;
   }
 
   async run(): Promise<Totals> {
@@ -142,7 +127,7 @@ class Backup {
     let chosen = chooseSnapshots(this.#snapshots);
     let giveUpAt: number | undefined;
     for (let round = 1; round <= ROUNDS_MAX; round++) {
-      const groups = await findGroups(this.#address, this.#dialer);
+      const groups = await findGroups(this.#address, this.#options.dialer);
       const wanted = groups.filter(({ bins }) => bins?.some((bin) => chosen[bin] === undefined) ?? true);
       const results = await Promise.allSettled(wanted.map((group) => this.#download(group, round)));
       const errors: Error[] = results.flatMap((result) => (result.status === 'rejected' ? result.reason : []));
@@ -164,9 +149,8 @@ class Backup {
     const name = nameOf(group, isRepeated ? `-${round}` : '');
     const path = this.#unfinished(name);
     this.#sizes.set(name, 0);
-    await downloadGroup(group, this.#dialer, path, (bytes) =>
-      this.#onBytes(sum(this.#sizes.set(name, bytes).values())),
-    );
+    const onBytes = (bytes: number): void => this.#options.onBytes(sum(this.#sizes.set(name, bytes).values()));
+    await downloadGroup(group, path, { ...this.#options, onBytes });
     const field = readHead(compileEngine(), path)[COVERAGE_FIELD];
     if (field === undefined && group.id !== undefined)
       throw new Error(`a node of group ${group.id} is too old for a backup: upgrade it, or use 'ringshard export'`);
@@ -176,8 +160,4 @@ class Backup {
 
 function nameOf({ id }: Group, suffix: string): string {
   return `${id === undefined ? 'dump' : `group-${encodeURIComponent(id)}`}${suffix}.rdb`;
-}
-
-function sum(numbers: Iterable<number>): number {
-  return [...numbers].reduce((total, number) => total + number, 0);
 }

@@ -9,20 +9,29 @@ import { type Group, useMember } from './groups.js';
 /** No node of a group has given a snapshot. A later attempt may succeed. */
 export class GroupFailure extends Error {}
 
+class ColdKeysError extends Error {}
+
+export interface DownloadOptions {
+  readonly dialer: Dialer;
+  /** `--skip-cold` */
+  readonly skipsCold: boolean;
+  readonly onBytes: (bytes: number) => void;
+}
+
 /** Tries the group's nodes in turn. The file is on disk when this resolves. */
-export async function downloadGroup(
-  group: Group,
-  dialer: Dialer,
-  path: string,
-  onBytes: (bytes: number) => void,
-): Promise<void> {
+export async function downloadGroup(group: Group, path: string, options: DownloadOptions): Promise<void> {
+  const { dialer, skipsCold, onBytes } = options;
   const reasons: string[] = [];
   for (const node of group.nodes) {
     try {
       await useMember(group, node, dialer, (link) => catchUp(link, group));
+      // Keys can go to the disk and come back at any time, so both sides of the snapshot's instant are checked.
+      if (!skipsCold) await useMember(group, node, dialer, assertNoColdKeys);
       await download(group, node, dialer, path, onBytes);
+      if (!skipsCold) await useMember(group, node, dialer, assertNoColdKeys);
       return;
     } catch (error) {
+      if (error instanceof ColdKeysError) throw error;
       // Links report their failures without a system call, so this is one of the local disk.
       if ((error as NodeJS.ErrnoException).syscall !== undefined) throw error;
       reasons.push((error as Error).message);
@@ -30,6 +39,13 @@ export async function downloadGroup(
   }
   throw new GroupFailure(
     `${group.id === undefined ? '' : `group ${group.id} gives no snapshot: `}${reasons.join('; ')}`,
+  );
+}
+
+async function assertNoColdKeys(link: Link): Promise<void> {
+  if (!(Number((await link.info('diskcache')).get('disk_cache_keys')) > 0)) return;
+  throw new ColdKeysError(
+    `${link.name} has keys in its disk cache, which no snapshot contains; --skip-cold backs up the rest`,
   );
 }
 

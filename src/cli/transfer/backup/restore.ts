@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { describeCounts } from '../../../lifecycle/snapshot/rdb/types.js';
-import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';
+import { type EvictionOptions, watchEvictions } from '../evictions.js';
 import { FileSource, type FileSurvey } from '../file-source.js';
 import { abilitiesOf, type Target } from '../fit.js';
 import { importKeys } from '../import.js';
@@ -14,11 +14,9 @@ import { Link } from '../link.js';
 import type { Omissions } from '../omissions.js';
 import { newCodec, type Requests, type Survey } from '../source.js';
 import { checkedCount } from './count.js';
-import { findGroups, useMember } from './groups.js';
 import { keyFilter, readManifest } from './manifest.js';
 
-interface RestoreOptions {
-  readonly dialer: Dialer;
+interface RestoreOptions extends EvictionOptions {
   /** Whether the destination may have data, which is then deleted. */
   readonly replaces: boolean;
   readonly omissions: Omissions;
@@ -29,8 +27,9 @@ interface RestoreOptions {
 export async function restore(
   directory: string,
   target: Address,
-  { dialer, replaces, omissions, onKeys }: RestoreOptions,
+  options: RestoreOptions,
 ): Promise<{ keys: number; time: string }> {
+  const { dialer, replaces, omissions, onKeys } = options;
   const { time, files } = readManifest(directory);
   const engine = newCodec();
   const sources = files.map((file) => new FileSource(join(directory, file.name), engine, { keeps: keyFilter(file) }));
@@ -45,7 +44,7 @@ export async function restore(
     const fitted = { ...(await abilitiesOf(link)), omissions };
     await assertDatabases(link, new Set(surveys.flatMap(({ databases }) => databases)));
     if (!replaces) await assertEmpty(link);
-    const evicted = await countEvicted(target, dialer);
+    const assertNoEviction = await watchEvictions('destination', target, options);
     try {
       if (replaces) await link.call('FLUSHALL');
       await flushLibraries(link);
@@ -54,10 +53,8 @@ export async function restore(
       await writeIndexes(link, surveys.find((_, i) => files[i]?.bins?.includes(0) ?? true)?.indexes ?? []);
       const keys = await importKeys(requestsOfAll(sources, fitted), link, (count) => onKeys(count, share()));
       if (keys + omissions.keys !== saved) throw new Error(`${keys} of ${saved - omissions.keys} keys were restored`);
-      for (const [member, count] of await countEvicted(target, dialer)) {
-        if (count > (evicted.get(member) ?? 0))
-          throw new Error('the destination has evicted keys: raise its maxmemory');
-      }
+      await assertNoEviction();
+      omissions.assertAllowed();
       return { keys, time };
     } catch (error) {
       const reason = (error as Error).message.replace(/\.$/, '');
@@ -68,18 +65,4 @@ export async function restore(
 
 function* requestsOfAll(sources: readonly FileSource[], target: Target): Generator<Requests> {
   for (const source of sources) yield* source.requests(target);
-}
-
-/** Eviction loses keys without an error reply. Resolves to the count of each member of a group that answers. */
-async function countEvicted(target: Address, dialer: Dialer): Promise<Map<string, number>> {
-  const counts = new Map<string, number>();
-  const members = (await findGroups(target, dialer)).flatMap((group) =>
-    group.nodes.map((node) =>
-      useMember(group, node, dialer, async (link) => {
-        counts.set(`${link.name} ${group.id}`, Number((await link.info('stats')).get('evicted_keys')));
-      }),
-    ),
-  );
-  await Promise.allSettled(members);
-  return counts;
 }

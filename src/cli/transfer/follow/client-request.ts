@@ -41,6 +41,7 @@ function streamRequests({ name, words }: Request): Request[] {
 
 /** The requests that have the same effect when a client sends them. */
 export function asClientRequests(request: Request): readonly Request[] {
+  if (request.name === 'RESTORE-ASKING') return [requestOf('RESTORE', ...request.words.slice(1))];
   return request.name === 'XADD' || request.name === 'XTRIM' ? streamRequests(request) : [request];
 }
 

@@ -1,6 +1,7 @@
 /**
  * Compares every key of a quiet source with the destination, and copies those again that differ. The same command does
- * not always have the same effect on both, such as a trim that depends on how a stream is stored.
+ * not always have the same effect on both, such as a trim that depends on how a stream is stored, or a command whose
+ * key has expired too early (suspects.ts).
  */
 import { type Reply, ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
@@ -13,7 +14,6 @@ import { readLibraries } from '../libraries.js';
 import type { Link } from '../link.js';
 import { type Destination, showKey } from './destination.js';
 import { fingerprintsOf } from './payloads.js';
-import { isPostponed, POSTPONED_MS } from './postpone.js';
 import { requestOf } from './stream.js';
 
 /** The source is being written, so no comparison can be complete. */
@@ -23,6 +23,7 @@ export class CannotCompare extends Error {}
 
 /** Attempts at a key that the source keeps deleting from, as it does when fields expire. */
 const ATTEMPTS = 5;
+const PAGE_KEYS = 512;
 
 export interface ComparisonParts {
   readonly source: Link;
@@ -32,6 +33,8 @@ export interface ComparisonParts {
   readonly destination: Destination;
   /** Decodes the values. */
   readonly engine: Engine;
+  /** If given, only these keys are compared, in each database. */
+  readonly only: readonly Buffer[] | undefined;
   /** Libraries may be missing on the destination. */
   readonly skipsUnknown: boolean;
   /** Applies all that the source has now. Resolves to the keys that this deleted from, or throws SourceChanged. */
@@ -45,7 +48,7 @@ interface Value {
   readonly key: Buffer;
   /** Null if the key is missing. */
   readonly payload: Buffer | null;
-  /** Negative if there is none. Never postponed. */
+  /** Negative if there is none. */
   readonly expiry: number | bigint;
 }
 
@@ -62,15 +65,16 @@ export class Comparison {
 
   /** Resolves when both sides are equal. Rejects with an ordinary Error if they can't be made so. */
   async run(): Promise<void> {
-    const { source, target, catchUp } = this.#parts;
+    const { source, target, only, catchUp } = this.#parts;
     await catchUp();
     const databases = (await reading(Promise.all([databasesOf(source), databasesOf(target)]))).flat();
     for (const database of new Set(databases.map(({ number }) => number))) {
       this.#database = database;
       this.#hasExpiry = databases.some(({ number, hasExpiry }) => number === database && hasExpiry);
       await reading(Promise.all([source.call('SELECT', database), target.call('SELECT', database)]));
-      await this.#compareDatabase();
+      await (only === undefined ? this.#compareDatabase() : this.#compareKeys(only));
     }
+    if (only !== undefined) return;
     const [theirs, ours] = await reading(Promise.all([readLibraries(source), readLibraries(target)]));
     await catchUp();
     if (!this.#parts.skipsUnknown && theirs.some((library) => !ours.includes(library)))
@@ -87,6 +91,13 @@ export class Comparison {
     for await (const keys of pagesOf(target)) await this.#makeEqual(await missingKeys(source, keys));
   }
 
+  async #compareKeys(keys: readonly Buffer[]): Promise<void> {
+    for (let at = 0; at < keys.length; at += PAGE_KEYS) {
+      await this.#makeEqual(keys.slice(at, at + PAGE_KEYS));
+      this.#parts.onKeys(Math.min(at + PAGE_KEYS, keys.length));
+    }
+  }
+
   /** A short cut for the most common type, with far fewer requests than DUMP. It is not taken if MGET is refused. */
   async #withoutEqualStrings(keys: readonly Buffer[]): Promise<readonly Buffer[]> {
     const links = [this.#parts.source, this.#parts.target];
@@ -98,7 +109,7 @@ export class Comparison {
     if (this.#hasExpiry) {
       const requests = equal.map((key) => ['PEXPIRETIME', key]);
       const [theirTimes = [], ourTimes = []] = await Promise.all(links.map((link) => ask(link, requests)));
-      equal = equal.filter((_, i) => theirTimes[i] === trueTime(ourTimes[i]));
+      equal = equal.filter((_, i) => theirTimes[i] === ourTimes[i]);
     }
     const done = new Set(equal);
     return keys.filter((key) => !done.has(key));
@@ -133,7 +144,7 @@ export class Comparison {
   async #findDiffering(keys: readonly Buffer[], attempt = 1): Promise<Value[]> {
     const { source, target, catchUp } = this.#parts;
     const [theirs, ours] = await Promise.all([readValues(source, keys), readValues(target, keys)]);
-    const suspects = this.#unequal(theirs, ours);
+    const suspects = this.#unequal(theirs, ours, await timeOf(target));
     const changed = await catchUp();
     const isUnsure = ({ key }: Value): boolean => changed.has(key.toString('latin1'));
     const unsure = suspects.filter(isUnsure).map(({ key }) => key);
@@ -142,12 +153,20 @@ export class Comparison {
     return [...suspects.filter((value) => !isUnsure(value)), ...(await this.#findDiffering(unsure, attempt + 1))];
   }
 
-  #unequal(theirs: readonly Value[], ours: readonly Value[]): Value[] {
-    const now = Date.now();
-    const pairs = theirs.map((their, i) => ({ their, our: ours[i] as Value }));
-    const unlike = pairs.filter(({ their, our }) => !isPlainlyEqual(their, our, now));
-    const theirHashes = this.#hash(unlike.map(({ their }) => their));
-    const ourHashes = this.#hash(unlike.map(({ our }) => our));
+  /** What has expired by the destination's time `now` counts as missing: a paused source may still show it. */
+  #unequal(theirs: readonly Value[], ours: readonly Value[], now: number): Value[] {
+    const alive = (value: Value): Value =>
+      value.expiry >= 0 && value.expiry <= now ? { ...value, payload: null } : value;
+    const pairs = theirs.map((their, i) => ({ their: alive(their), our: alive(ours[i] as Value) }));
+    const unlike = pairs.filter(({ their, our }) => !isPlainlyEqual(their, our));
+    const theirHashes = this.#hash(
+      unlike.map(({ their }) => their),
+      now,
+    );
+    const ourHashes = this.#hash(
+      unlike.map(({ our }) => our),
+      now,
+    );
     return unlike.flatMap(({ their, our }, i) => {
       // Without a hash on either side, the key is missing or was left out as unsupported.
       const isEqual = theirHashes[i] === ourHashes[i] && (theirHashes[i] === undefined || their.expiry === our.expiry);
@@ -155,11 +174,12 @@ export class Comparison {
     });
   }
 
-  #hash(values: readonly Value[]): (bigint | undefined)[] {
+  #hash(values: readonly Value[], now: number): (bigint | undefined)[] {
     try {
       return fingerprintsOf(
         this.#parts.engine,
         values.map(({ payload }) => payload),
+        now,
       );
     } catch (error) {
       throw error instanceof RdbError ? new CannotCompare(`a reply to DUMP: ${error.message}`) : error;
@@ -168,10 +188,9 @@ export class Comparison {
 }
 
 /** Whether the values are equal without decoding them. */
-function isPlainlyEqual(their: Value, our: Value, now: number): boolean {
-  // A paused source hides a key that has expired, but sends no DEL. Ours goes when its true time is restored.
-  if (their.payload === null) return our.expiry >= 0 && our.expiry <= now;
-  if (our.payload === null || their.expiry !== our.expiry) return false;
+function isPlainlyEqual(their: Value, our: Value): boolean {
+  if (their.payload === null || our.payload === null) return their.payload === our.payload;
+  if (their.expiry !== our.expiry) return false;
   // The footer has the version, which differs between servers.
   return their.payload.subarray(0, -RDB_FOOTER).equals(our.payload.subarray(0, -RDB_FOOTER));
 }
@@ -204,8 +223,10 @@ async function missingKeys(link: Link, keys: readonly Buffer[]): Promise<Buffer[
   return keys.filter((_, i) => counts[i] !== 1);
 }
 
-function trueTime<Time>(time: Time): Time | number {
-  return isPostponed(time) ? time - POSTPONED_MS : time;
+/** In Unix milliseconds. */
+async function timeOf(link: Link): Promise<number> {
+  const [[seconds, microseconds]] = (await ask(link, [['TIME']])) as [[Buffer, Buffer]];
+  return Number(seconds) * 1000 + Math.floor(Number(microseconds) / 1000);
 }
 
 async function readValues(link: Link, keys: readonly Buffer[]): Promise<Value[]> {
@@ -222,6 +243,6 @@ async function readValues(link: Link, keys: readonly Buffer[]): Promise<Value[]>
     if (!isPayload || (typeof time !== 'number' && typeof time !== 'bigint'))
       throw new CannotCompare(`${link.name} does not answer DUMP and PEXPIRETIME as Redis does`);
     // -2: the key has expired between the two commands.
-    return { key, payload: time === -2 ? null : payload, expiry: trueTime(time) };
+    return { key, payload: time === -2 ? null : payload, expiry: time };
   });
 }

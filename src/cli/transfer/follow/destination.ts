@@ -1,17 +1,16 @@
-/** Writes the source's snapshot and commands to the destination. Whatever makes the two differ is an error. */
+/** Writes the source's snapshot and commands to the destination. A refusal is an error, unless the comparison will mend it. */
 
 import { ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
-import { assertEmpty, databasesOf, isPartitioned } from '../keyspace.js';
+import { takesTransactions } from '../fit.js';
+import { assertEmpty, databasesOf, isPartitioned, leaderlessOf } from '../keyspace.js';
 import { flushLibraries, writeLibraries } from '../libraries.js';
 import type { Link } from '../link.js';
 import { asClientRequests, mayFail } from './client-request.js';
-import { postponed } from './postpone.js';
 import type { SnapshotFile } from './snapshot-file.js';
-import type { Request } from './stream.js';
+import { type Request, requestOf } from './stream.js';
+import { Suspects } from './suspects.js';
 
-/** RDB types of hashes with expiring fields. */
-const EXPIRING_HASHES: ReadonlySet<number | undefined> = new Set([22, 23, 24, 25]);
 const KEY_SHOWN = 100;
 
 export function showKey(key: Word): string {
@@ -22,12 +21,17 @@ export class Destination {
   readonly #link: Link;
   readonly #file: SnapshotFile;
   #refusal: Error | undefined;
-  /** The server's count of evicted keys at the last check. */
-  #evicted = 0;
   /** An older server, feature level or ACL user may lack them. */
   #hasTransactions = false;
+  #isPartitioned = false;
+  /** This database has no transactions. */
+  #leaderless: number | undefined;
+  #selected = 0;
   /** The commands sent since MULTI. */
-  #queued: (readonly Word[])[] | undefined;
+  #queued: Request[] | undefined;
+  /** A snapshot has been loaded, so the commands are those of the stream. */
+  #isFollowing = false;
+  readonly suspects: Suspects = new Suspects();
   /** Its own data has been deleted. */
   isChanged = false;
 
@@ -56,49 +60,47 @@ export class Destination {
 
   /** Replaces all keys with the snapshot's, and selects `database`. `onKeys` may throw to abort. */
   async load(database: string, onKeys: (keys: number) => void): Promise<void> {
+    this.#isFollowing = false;
     await this.#link.call('FLUSHALL');
     this.isChanged = true;
-    // The keys of the source's transactions may be in several groups.
-    if (await isPartitioned(this.#link)) this.#hasTransactions = false;
-    else await this.#tryTransaction();
-    this.#evicted = await this.#countEvicted();
+    this.#hasTransactions = await takesTransactions(this.#link);
+    this.#isPartitioned = await isPartitioned(this.#link);
+    this.#leaderless = await leaderlessOf(this.#link);
+    this.suspects.clear();
     let total = 0;
     for (const { requests, keys } of this.#file.requests()) {
-      for (const request of requests) this.#send(postponed(request, 0));
+      for (const request of requests) {
+        this.suspects.noteCopy(request);
+        this.#relay(request);
+      }
       await this.#wait();
       total += keys;
       onKeys(total);
     }
-    this.#send(['SELECT', database]);
+    this.#send(requestOf('SELECT', database));
     await this.#wait(0);
+    this.#isFollowing = true;
   }
 
-  /** The destination must be empty. */
-  async #tryTransaction(): Promise<void> {
-    for (const words of [['MULTI'], ['DEL', ''], ['EXEC']]) {
-      this.#link.send(words, (reply) => {
-        this.#hasTransactions = Array.isArray(reply);
-      });
-    }
-    await this.#wait(0);
-  }
-
-  /** Resolves when all commands have succeeded. */
+  /** Resolves when all commands of the stream have been answered. */
   async apply(requests: readonly Request[]): Promise<void> {
-    const now = Date.now();
     for (const request of requests.flatMap(asClientRequests)) {
-      const words = postponed(request, now);
-      if (request.name === 'MULTI') this.#begin();
-      else if (request.name === 'EXEC') this.#commit();
-      else if (words[0] === 'RESTORE' && EXPIRING_HASHES.has(request.words[3]?.[0])) this.#restoreHash(words);
-      else this.#send(words);
+      this.suspects.noteCommand(request);
+      // The keys of the source's transactions may be in several groups.
+      if (request.name !== 'MULTI' || !this.#isPartitioned) this.#relay(request);
     }
     await this.#wait(0);
+  }
+
+  #relay(request: Request): void {
+    if (request.name === 'MULTI') this.#begin();
+    else if (request.name === 'EXEC') this.#commit();
+    else this.#send(request);
   }
 
   #begin(): void {
-    if (!this.#hasTransactions) return;
-    this.#send(['MULTI']);
+    if (!this.#hasTransactions || this.#selected === this.#leaderless) return;
+    this.#send(requestOf('MULTI'));
     this.#queued = [];
   }
 
@@ -107,35 +109,21 @@ export class Destination {
     if (queued === undefined) return;
     this.#queued = undefined;
     this.#link.send(['EXEC'], (reply) => {
-      if (Array.isArray(reply)) for (const [i, words] of queued.entries()) this.#check(words, reply[i]);
-      else this.#check(['EXEC'], reply);
+      if (Array.isArray(reply)) for (const [i, request] of queued.entries()) this.#check(request, reply[i]);
+      else this.#check(requestOf('EXEC'), reply);
     });
   }
 
-  /** The fields' expiry times are inside the payload, so it is taken apart to postpone them. */
-  #restoreHash([, key, expiry, payload]: readonly Word[]): void {
-    for (const request of this.#file.requestsOfKey(key as Buffer, payload as Buffer)) this.#send(postponed(request, 0));
-    if (expiry !== 0) this.#send(['PEXPIREAT', key as Buffer, expiry as Word]);
+  #send(request: Request): void {
+    if (request.name === 'SELECT') this.#selected = Number(String(request.words[1]));
+    this.#queued?.push(request);
+    this.#link.send(request.words, (reply) => this.#check(request, reply));
   }
 
-  /** Eviction loses keys without an error reply. */
-  async assertNoEviction(): Promise<void> {
-    const before = this.#evicted;
-    this.#evicted = await this.#countEvicted();
-    if (this.#evicted > before) throw new Error('the destination has evicted keys: raise its maxmemory');
-  }
-
-  async #countEvicted(): Promise<number> {
-    return Number((await this.#link.info('stats')).get('evicted_keys'));
-  }
-
-  #send(words: readonly Word[]): void {
-    this.#queued?.push(words);
-    this.#link.send(words, (reply) => this.#check(words, reply));
-  }
-
-  #check(words: readonly Word[], reply: unknown): void {
+  #check(request: Request, reply: unknown): void {
+    const { words } = request;
     if (!(reply instanceof ReplyError) || mayFail(words, reply.message)) return;
+    if (this.#isFollowing && this.suspects.explain(request, reply.message)) return;
     this.#refusal ??= new Error(
       `the destination refuses ${words[0]} ${showKey(words[String(words[0]) === 'EVAL' ? 3 : 1] ?? '')}: ${reply.message}`,
     );

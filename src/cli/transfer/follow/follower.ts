@@ -5,10 +5,11 @@ import { humanBytes } from '../../../base/human-bytes.js';
 import { countLibraries, describeCounts, MODULE_FIELD } from '../../../lifecycle/snapshot/rdb/types.js';
 import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';
+import { type EvictionCheck, watchEvictions } from '../evictions.js';
 import { FOREIGN_ADVICE } from '../indexes.js';
-import { isRedisClusterNode } from '../keyspace.js';
 import { Link } from '../link.js';
 import { LinkLost, type Position, PrimaryLink } from '../primary-link.js';
+import { isRedisClusterNode, mastersOf } from '../redis-cluster.js';
 import { CannotCompare, Comparison, reading, SourceChanged } from './comparison.js';
 import { Destination } from './destination.js';
 import { keepingRoot, keepsEmptyRoots } from './emptied-documents.js';
@@ -16,6 +17,7 @@ import { SourceInfo } from './info.js';
 import { Lag } from './lag.js';
 import type { SnapshotFile } from './snapshot-file.js';
 import { CommandStream, isWrite, type Request } from './stream.js';
+import { isDeletion } from './suspects.js';
 
 export interface FollowOptions {
   readonly source: Address;
@@ -24,6 +26,7 @@ export interface FollowOptions {
   /** Whether the destination may have keys at the start. */
   readonly replaces: boolean;
   readonly skipsUnknown: boolean;
+  /** Without it, only the suspects are compared. */
   readonly compares: boolean;
   /** The user wants to finish. */
   readonly stop: AbortSignal;
@@ -31,12 +34,15 @@ export interface FollowOptions {
 }
 
 const REVIEW_MS = 200;
+/** Each check for evictions connects to all nodes of the destination. */
+const EVICTIONS_MS = 2000;
 const WATCHDOG_MS = 1000;
 const RETRY_MS = { first: 100, most: 5000 };
 /** Full copies in a row after which the destination did not catch up. Each costs the source a fork. */
 const COPIES_MAX = 3;
-/** How a source removes what has expired, which it does without any client. They do not outdate a comparison. */
-const DELETIONS: ReadonlySet<string> = new Set(['DEL', 'UNLINK', 'HDEL']);
+/** The import ends well only if the source has had no write for this long. Otherwise its clients are still at work. */
+const QUIET_MS = 1000;
+const STILL_WRITTEN = 'the source still gets writes, which are not copied: stop them first';
 
 /** The stream of one connection. */
 interface Session {
@@ -60,15 +66,18 @@ export class Follower {
   #retryMs: number | undefined;
   #copies = 0;
   #keepsEmptyRoots = false;
-  /** The source has only a part of a cluster's keys. */
-  isOneOfMany = false;
+  #assertNoEviction: EvictionCheck = async () => {};
+  #evictionsCheckedAt = 0;
+  #lastWriteAt = 0;
+  /** True if both sides are equal, or why they can't be compared. Undefined after a write. */
+  #compared: true | string | undefined;
+  /** Describes what `skipsUnknown` has left out of the last snapshot. */
+  leftOut = '';
   /** Keys of the last snapshot, and writes applied after it. */
   keys = 0;
   writes = 0;
   /** Keys that comparisons have copied again. */
   repairs = 0;
-  /** True if both sides are equal, or why they can't be compared. Undefined after a write. */
-  compared: true | string | undefined;
 
   constructor(options: FollowOptions, destination: Destination, file: SnapshotFile) {
     this.#options = options;
@@ -78,7 +87,7 @@ export class Follower {
     options.stop.addEventListener('abort', () => this.#stream === undefined && this.#link?.close());
   }
 
-  /** Resolves after `stop`, once the destination has all that the source had then, and a comparison has been tried. */
+  /** Resolves after `stop`, if the source gets no more writes and the destination has all that the source has. */
   async run(): Promise<void> {
     const { stop, show } = this.#options;
     await this.#assertMayReplace();
@@ -98,13 +107,9 @@ export class Follower {
     throw new Error('stopped while not in sync with the source');
   }
 
-  /** After `run`: how many writes the source has had since. */
-  async countLateWrites(): Promise<number> {
-    const stream = this.#stream as CommandStream;
-    const before = stream.writes;
-    const end = await this.#sourceOffset();
-    while (stream.offset < end) stream.feed(await (this.#link as PrimaryLink).read());
-    return stream.writes - before;
+  /** Why the two sides could not be compared, if so. */
+  get whyNotCompared(): string | undefined {
+    return this.#compared === true ? undefined : this.#compared;
   }
 
   close(): void {
@@ -115,6 +120,14 @@ export class Follower {
 
   async #assertMayReplace(): Promise<void> {
     if (!this.#options.replaces && !this.#destination.isChanged) await this.#destination.assertEmpty();
+  }
+
+  async #assertOnlyMaster(): Promise<void> {
+    const { source, dialer } = this.#options;
+    if ((await Link.use(source, dialer, (link) => mastersOf(link, source))).length > 1)
+      throw new Error(
+        'a Redis Cluster with several masters cannot be followed: stop its writes, and import without --follow',
+      );
   }
 
   async #connectAndFollow(): Promise<void> {
@@ -128,16 +141,14 @@ export class Follower {
     }
     const server = await this.#info.server();
     this.#keepsEmptyRoots = keepsEmptyRoots(server);
-    this.isOneOfMany = isRedisClusterNode(server);
-    if (this.isOneOfMany)
-      show('warning', "the source is a node of a Redis Cluster, so only that node's keys are copied");
+    if (this.#position === undefined && isRedisClusterNode(server)) await this.#assertOnlyMaster();
     if (this.#position === undefined) show('connected', 'waiting for a snapshot');
     const start = await link.requestStream(this.#position);
     this.#retryMs ??= RETRY_MS.first;
     if (start.isFull) await this.#copy(link, start.id);
     else show('resumed', `at offset ${start.offset}`);
     this.#position = start;
-    this.compared = undefined;
+    this.#compared = undefined;
     this.#stream = new CommandStream(start.offset);
     const lag = new Lag(performance.now());
     // While either server hangs, the last line must not go on saying that all is well.
@@ -150,7 +161,7 @@ export class Follower {
 
   /** The destination keeps its data until the snapshot is known to be good. */
   async #copy(link: PrimaryLink, id: string): Promise<void> {
-    const { stop, show, skipsUnknown } = this.#options;
+    const { target, dialer, stop, show, skipsUnknown } = this.#options;
     if (++this.#copies > COPIES_MAX) {
       throw new Error(
         `not in sync after ${COPIES_MAX} full copies: raise repl-backlog-size and client-output-buffer-limit on the source`,
@@ -169,12 +180,14 @@ export class Follower {
     if (keys === 0 && isOtherHistory && (await this.#destination.hasKeys())) {
       throw new Error('the source has come back empty, so the destination keeps its data');
     }
+    this.#assertNoEviction = await watchEvictions('destination', target, { dialer });
     await this.#destination.load(database, (loaded) => {
       stop.throwIfAborted();
       show('copying', `${loaded.toLocaleString('en')} of ${keys.toLocaleString('en')} keys`);
     });
     const refused = await this.#destination.loadLibraries(libraries, skipsUnknown);
     if (refused !== 0) show('left out', describeCounts(countLibraries(refused)));
+    this.leftOut = [unsupported, describeCounts(countLibraries(refused))].filter((text) => text !== '').join(', ');
     this.keys = keys;
     this.writes = 0;
   }
@@ -191,8 +204,22 @@ export class Follower {
       if (isStopping) goal ??= end;
       reviewAt = performance.now() + REVIEW_MS;
     }
+    await this.#finish(session).catch((error: unknown) => {
+      throw error instanceof SourceChanged ? new Error(STILL_WRITTEN) : error;
+    });
+  }
+
+  /** Throws SourceChanged at any further write. */
+  async #finish(session: Session): Promise<void> {
+    await sleep(Math.max(0, this.#lastWriteAt + QUIET_MS - performance.now()));
+    await this.#catchUp(session);
     await this.#compare(session);
-    await this.#destination.assertNoEviction();
+    await this.#catchUp(session);
+    if (this.#compared === undefined) throw new SourceChanged();
+    // Without suspects, every write has had the effect that it would have on a replica.
+    if (this.#compared !== true && !this.#destination.suspects.isEmpty)
+      throw new Error(`the two sides cannot be compared: ${this.#compared}`);
+    await this.#assertNoEviction();
   }
 
   /** Applies the commands that arrive within `ms`, and resolves to them. */
@@ -202,7 +229,10 @@ export class Follower {
     await this.#destination.apply(this.#keepsEmptyRoots ? requests.map(keepingRoot) : requests);
     this.writes += stream.writes - before;
     this.#position = { id, offset: stream.offset };
-    if (requests.some(outdatesComparison)) this.compared = undefined;
+    if (requests.some(outdatesComparison)) {
+      this.#compared = undefined;
+      this.#lastWriteAt = performance.now();
+    }
     link.applied = stream.offset;
     if (stream.wantsAck) link.acknowledge();
     lag.noteApplied(performance.now(), stream.offset, stream.writes !== before);
@@ -213,17 +243,19 @@ export class Follower {
   async #review(session: Session): Promise<number | undefined> {
     const { link, lag } = session;
     const { show, compares } = this.#options;
-    await this.#destination.assertNoEviction();
+    if (performance.now() >= this.#evictionsCheckedAt + EVICTIONS_MS) {
+      await this.#assertNoEviction();
+      this.#evictionsCheckedAt = performance.now();
+    }
     const end = await this.#noteSource(lag).catch((error: Error) => void link.close(error.message));
     if (end === undefined) return undefined;
     const [state, detail] = lag.judge(performance.now());
     if (state !== 'catching up') this.#copies = 0;
     this.#retryMs = RETRY_MS.first;
     if (state !== 'quiet') show(state, detail);
-    else if (!compares) show('safe to switch', `${detail}. Press Ctrl-C to finish`);
-    else if (this.compared === undefined) await this.#compare(session);
-    else if (this.compared === true) show('safe to switch', `${detail} and compared. Press Ctrl-C to finish`);
-    else show('in sync, but not compared', `${this.compared}. Press Ctrl-C to finish without that`);
+    else if (this.#compared === undefined) await this.#compare(session);
+    else if (this.#compared !== true) show('in sync, but not compared', this.#compared);
+    else show('safe to switch', `${detail}${compares ? ' and compared' : ''}. Press Ctrl-C to finish`);
     return end;
   }
 
@@ -234,10 +266,17 @@ export class Follower {
     return end;
   }
 
-  /** Sets `compared`, unless the source is written meanwhile. */
+  /** Sets `#compared`, unless the source is written meanwhile. */
   async #compare(session: Session): Promise<void> {
     const { source, target, dialer, compares, skipsUnknown, show } = this.#options;
-    if (!compares || this.compared === true) return;
+    const { suspects } = this.#destination;
+    if (this.#compared === true) return;
+    await this.#assertNoEviction();
+    const only = compares ? undefined : suspects.keys;
+    if (only?.length === 0) {
+      this.#compared = true;
+      return;
+    }
     const links: Link[] = [];
     try {
       for (const address of [source, target]) links.push(await reading(Link.open(address, dialer)));
@@ -247,6 +286,7 @@ export class Follower {
         target: to,
         destination: new Destination(to, this.#file),
         engine: this.#file.engine,
+        only,
         skipsUnknown,
         catchUp: () => this.#catchUp(session),
         onKeys: (keys) => show('comparing', `${keys.toLocaleString('en')} keys`),
@@ -255,9 +295,10 @@ export class Follower {
           show('copied again', `${key} differed`);
         },
       }).run();
-      this.compared = true;
+      suspects.clear();
+      this.#compared = true;
     } catch (error) {
-      if (error instanceof CannotCompare) this.compared = error.message;
+      if (error instanceof CannotCompare) this.#compared = error.message;
       else if (!(error instanceof SourceChanged)) throw error;
     } finally {
       for (const link of links) link.close();
@@ -282,5 +323,5 @@ export class Follower {
 }
 
 function outdatesComparison(request: Request): boolean {
-  return isWrite(request) && !DELETIONS.has(request.name);
+  return isWrite(request) && !isDeletion(request);
 }

@@ -2,7 +2,6 @@
 import { RDB_EOF, RDB_FOOTER, RDB_LENGTH_32, RDB_VERSION_VALKEY } from '../../../engine/layout/rdb.js';
 import { eachRecord, fileRecords, recordKey } from '../../../lifecycle/snapshot/rdb/file-records.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
-import { POSTPONED_MS } from './postpone.js';
 
 /** The end of a file without a checksum. */
 const END = Buffer.of(RDB_EOF, 0, 0, 0, 0, 0, 0, 0, 0);
@@ -21,17 +20,21 @@ export function fileOfPayloads(entries: readonly (readonly [key: Buffer, payload
 }
 
 /**
- * A hash of each value, which is the same on the source and the destination whatever their encodings, and whether or
- * not expiry times are postponed. Undefined for a missing payload, and for one of an unsupported type.
+ * A hash of each value, which is the same on the source and the destination whatever their encodings. Fields that have
+ * expired by `now` are left out. Undefined for a missing payload, and for one of an unsupported type.
  */
-export function fingerprintsOf(engine: Engine, payloads: readonly (Buffer | null)[]): (bigint | undefined)[] {
+export function fingerprintsOf(
+  engine: Engine,
+  payloads: readonly (Buffer | null)[],
+  now: number,
+): (bigint | undefined)[] {
   const hashes: (bigint | undefined)[] = payloads.map(() => undefined);
   const entries = payloads.flatMap((payload, i) => (payload === null ? [] : [[Buffer.from(`${i}`), payload] as const]));
   if (entries.length === 0) return hashes;
-  for (const [records] of fileRecords(engine, fileOfPayloads(entries), { now: 0 })) {
+  for (const [records] of fileRecords(engine, fileOfPayloads(entries), { now })) {
     for (const record of eachRecord(engine, records)) {
       const i = Number(String.fromCharCode(...recordKey(engine, record)));
-      hashes[i] = engine.exports.fingerprintRecord(hashes[i] ?? 0n, record, records.value?.from ?? 0, POSTPONED_MS);
+      hashes[i] = engine.exports.fingerprintRecord(hashes[i] ?? 0n, record, records.value?.from ?? 0);
     }
   }
   return hashes;

@@ -1,14 +1,15 @@
 /** The temporary file that holds the source's snapshot, and the requests that create its keys. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { asBuffer } from '../../../base/system/bytes.js';
 import { type Decoder, RdbError } from '../../../lifecycle/snapshot/rdb/decoder.js';
 import { fileRecords } from '../../../lifecycle/snapshot/rdb/file-records.js';
 import { describeCounts } from '../../../lifecycle/snapshot/rdb/types.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import { newCodec, requestsOf } from '../source.js';
-import { fileOfPayloads } from './payloads.js';
 import { type Request, requestParser } from './stream.js';
 
 export interface Contents {
@@ -29,8 +30,14 @@ interface Converted {
 export class SnapshotFile {
   /** Others may use it while no generator of this class is running. */
   readonly engine: Engine = newCodec();
-  readonly #directory = mkdtempSync(join(tmpdir(), 'ringshard-follow-'));
-  readonly path: string = join(this.#directory, 'dump.rdb');
+  /** It exists only during a full copy, so that an import that is killed later leaves nothing behind. */
+  #directory: string | undefined;
+
+  /** Makes the file's directory if need be. */
+  get path(): string {
+    this.#directory ??= mkdtempSync(join(tmpdir(), 'ringshard-follow-'));
+    return join(this.#directory, 'dump.rdb');
+  }
 
   /** Decodes the whole file. The event loop keeps running, because the primary expects signs of life. */
   async verify(signal: AbortSignal): Promise<Contents> {
@@ -51,28 +58,18 @@ export class SnapshotFile {
 
   /** Consumes the file. */
   *requests(): Generator<Converted> {
-    yield* this.#convert(this.path);
-    rmSync(this.path);
-  }
-
-  /** The requests that create a key from its DUMP payload, in the selected database. */
-  requestsOfKey(key: Buffer, payload: Buffer): Request[] {
-    const converted = [...this.#convert(fileOfPayloads([[key, payload]]))];
-    return converted.flatMap(({ requests }) => requests).filter(({ name }) => name !== 'SELECT');
-  }
-
-  /** Expired keys are included: the stream may renew them. */
-  *#convert(file: string | Buffer): Generator<Converted> {
     const requests: Request[] = [];
     const parser = requestParser((request) => requests.push(request));
-    for (const [records] of fileRecords(this.engine, file, { now: 0, forRequests: true })) {
+    for (const [records] of fileRecords(this.engine, this.path, { now: 0, forRequests: true })) {
       const { bytes, keys } = requestsOf(this.engine, records);
-      parser.feed(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+      parser.feed(asBuffer(bytes));
       yield { requests: requests.splice(0), keys };
     }
+    this.remove();
   }
 
   remove(): void {
-    rmSync(this.#directory, { recursive: true, force: true });
+    if (this.#directory !== undefined) rmSync(this.#directory, { recursive: true, force: true });
+    this.#directory = undefined;
   }
 }

@@ -24,12 +24,12 @@ export const CACHE: readonly CommandSpec[] = [
   },
   {
     ...ON_KEY, name: 'cache.set', arity: -3,
-    syntax: 'key value [expiration: EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:integer | PXAT unix-time-milliseconds:integer] [STALE stale-ms:integer] [LEASE token] [MCFLAGS flags:integer] [OUTDATED] [TAGS tag...]',
+    syntax: 'key value [expiration: EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:integer | PXAT unix-time-milliseconds:integer] [STALE stale-ms:integer] [LEASE token] [TURN turn:integer] [MCFLAGS flags:integer] [OUTDATED] [TAGS tag...]',
     summary: 'Sets a string with tags and a stale period, if the lease still holds.',
     flags: ['write', 'denyoom'], keys: oneKey('OW', 'update'),
   },
   {
-    ...ON_KEY, name: 'cache.lease', arity: -3, syntax: 'key [STRICT] lease-ms:integer [tag...]',
+    ...ON_KEY, name: 'cache.lease', arity: -3, syntax: 'key [kind: STRICT | WRITE] lease-ms:integer [tag...]',
     summary: 'Like CACHE.GET, and gives one client a lease to load a missing or stale value.',
     flags: ['write', 'denyoom', 'fast'], keys: oneKey('RW', 'access', 'update'),
   },

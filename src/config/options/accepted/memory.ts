@@ -2,7 +2,7 @@
 
 import { INT_MAX, integer, LONG_MAX, type MemoryOrPercent, memory, memoryOrPercent } from '../../types/number.js';
 import { boolean } from '../../types/text.js';
-import { accepted } from '../option.js';
+import { accepted, onlyDefault } from '../option.js';
 
 const MIB = 1024 ** 2;
 const NO_LIMIT: MemoryOrPercent = { bytes: 0 };
@@ -12,7 +12,11 @@ export const ENCODING = {
   'stream-node-max-bytes': accepted(memory(0), 4096),
   'maxmemory-samples': accepted(integer(1, INT_MAX), 5),
   'maxmemory-eviction-tenacity': accepted(integer(0, 100), 10),
-  'maxmemory-clients': accepted(memoryOrPercent(), NO_LIMIT),
+  'maxmemory-clients': onlyDefault(
+    memoryOrPercent(),
+    NO_LIMIT,
+    'limit the memory of clients with client-query-buffer-total and client-output-buffer-limit',
+  ),
   'lfu-log-factor': accepted(integer(0, INT_MAX), 10),
   'lfu-decay-time': accepted(integer(0, INT_MAX), 1),
   'lazyfree-lazy-eviction': accepted(boolean(), false),

@@ -1,7 +1,7 @@
-/** Options of Redis 8, Valkey and old Redis versions: accepted with any value, without effect. */
+/** Options of Redis 8, Valkey and old Redis versions: accepted, without effect. */
 
 import { anyWords } from '../../types/accepted.js';
-import { accepted, type Option } from '../option.js';
+import { accepted, type Option, onlyDefault } from '../option.js';
 
 const NAMES = [
   ...['aof-load-corrupt-tail-max-size', 'array-slice-size', 'array-sparse-kmax', 'array-sparse-kmin'],
@@ -12,22 +12,46 @@ const NAMES = [
   ...['hash-rdb-load-min-template-entries', 'hash-rdb-load-template-disassembly-threshold'],
   ...['key-memory-histograms', 'lazyexpire-nested-arbitrary-keys', 'lookahead', 'prefetch-batch-max-size'],
   ...['repl-rdb-channel', 'replica-full-sync-buffer-limit', 'slowlog-entry-max-argc', 'slowlog-entry-max-string-len'],
-  ...['stream-idmp-duration', 'stream-idmp-maxsize', 'vset-force-single-threaded-execution'],
+  ...['vset-force-single-threaded-execution'],
 
-  ...['active-defrag-cycle-us', 'cluster-announce-client-ipv4', 'cluster-announce-client-ipv6'],
-  ...['cluster-announce-client-port', 'cluster-announce-client-tls-port', 'cluster-blacklist-ttl', 'cluster-databases'],
+  ...['active-defrag-cycle-us'],
+  ...['cluster-blacklist-ttl', 'cluster-databases'],
   ...['cluster-manual-failover-timeout', 'cluster-slot-migration-log-max-len'],
   ...['debug-context', 'dual-channel-replication-enabled', 'enable-debug-assert', 'events-per-io-thread'],
-  ...['extended-redis-compatibility', 'import-mode', 'log-timestamp-format', 'lua-enable-insecure-api'],
+  ...['extended-redis-compatibility', 'lua-enable-insecure-api'],
   ...['min-io-threads-avoid-copy-reply', 'min-string-size-avoid-copy-reply', 'mptcp', 'rdb-version-check'],
-  ...['min-string-size-avoid-copy-reply-threaded', 'rdma-bind', 'rdma-completion-vector', 'rdma-port', 'rdma-rx-size'],
-  ...['repl-mptcp', 'slot-migration-max-failover-repl-bytes', 'unixsocketgroup', 'cluster-config-save-behavior'],
-  ...['tls-auto-reload-interval'],
+  ...['min-string-size-avoid-copy-reply-threaded', 'rdma-bind', 'rdma-completion-vector', 'rdma-rx-size'],
+  ...['repl-mptcp', 'slot-migration-max-failover-repl-bytes', 'cluster-config-save-behavior'],
 
-  ...['gopher-enabled', 'list-max-ziplist-entries', 'list-max-ziplist-value', 'lua-replicate-commands'],
+  ...['list-max-ziplist-entries', 'list-max-ziplist-value', 'lua-replicate-commands'],
 ] as const;
 
+const ANNOUNCING = 'clients are told cluster-announce-ip, cluster-announce-port and cluster-announce-tls-port';
+const DEDUPLICATION = 'set it for each stream with XCFGSET';
+
+/** The options whose feature could be missed: the only value that each takes, and why it refuses others. */
+const ONLY_DEFAULT = {
+  'stream-idmp-duration': ['100', DEDUPLICATION],
+  'stream-idmp-maxsize': ['100', DEDUPLICATION],
+  'cluster-announce-client-ipv4': ['', ANNOUNCING],
+  'cluster-announce-client-ipv6': ['', ANNOUNCING],
+  'cluster-announce-client-port': ['0', ANNOUNCING],
+  'cluster-announce-client-tls-port': ['0', ANNOUNCING],
+  'import-mode': ['no', 'keys always expire'],
+  'log-timestamp-format': ['legacy', 'for ISO 8601, use log-format json'],
+  'rdma-port': ['0', 'RDMA is not supported'],
+  unixsocketgroup: ['', "give the socket's directory that group, and the set-group-ID bit"],
+  'tls-auto-reload-interval': ['0', 'send SIGHUP when the certificates have changed'],
+  'gopher-enabled': ['no', 'Gopher is not supported'],
+} as const;
+
 /** Hidden from CONFIG, so that clients do not infer that the features exist. */
-export const OTHER_VERSIONS = Object.fromEntries(
-  NAMES.map((name) => [name, accepted(anyWords(), '', { fixed: true, hidden: true, unlisted: true })]),
-) as Readonly<Record<(typeof NAMES)[number], Option<string>>>;
+const HIDDEN = { fixed: true, hidden: true, unlisted: true };
+
+export const OTHER_VERSIONS = Object.fromEntries([
+  ...NAMES.map((name) => [name, accepted(anyWords(), '', HIDDEN)]),
+  ...Object.entries(ONLY_DEFAULT).map(([name, [value, reason]]) => [
+    name,
+    onlyDefault(anyWords(), value, reason, HIDDEN),
+  ]),
+]) as Readonly<Record<(typeof NAMES)[number] | keyof typeof ONLY_DEFAULT, Option<string>>>;

@@ -1,10 +1,12 @@
 /** A shard that belongs to one thread and serves no clients. It has one database, and evicts nothing. */
 
+import { latin1Slice } from '../../../base/system/bytes.js';
 import { type Command, commandByFullName } from '../../../config/commands/table.js';
 import type { Argument, Reply, SessionHost } from '../../../coordinator/transactions/session/contract.js';
 import { PAGE } from '../../../engine/layout/memory.js';
 import { POLICY_NONE } from '../../../engine/layout/policy.js';
-import { Engine, type HashKey, reserveMemory } from '../../../shards/wasm/engine.js';
+import { Engine, type HashKey } from '../../../shards/wasm/engine.js';
+import { reserveMemory } from '../../../shards/wasm/memory.js';
 import { writeTables } from '../../../shards/wasm/tables.js';
 
 const RESERVE_PAGES = 4096;
@@ -58,5 +60,5 @@ export function countOf({ bytes, start }: Reply): number {
 /** Short strings take the session's fast path; long ones are copied only once. */
 export function argumentOf(bytes: Uint8Array, start = 0): Argument {
   if (bytes.length - start > 4096) return [bytes.subarray(start)];
-  return Buffer.prototype.latin1Slice.call(bytes, start, bytes.length);
+  return latin1Slice.call(bytes, start, bytes.length);
 }

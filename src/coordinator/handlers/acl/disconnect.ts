@@ -10,19 +10,19 @@ import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import { endClients } from '../client/end-client.js';
 
 /**
- * Disconnects all clients of the `gone` users, and those clients of `changed` that have a subscription it no longer
- * allows. Must be the last step of a command.
+ * Disconnects all clients of the `gone` users, and those clients of the `changed` users that have a subscription
+ * which is now forbidden. Must be the last step of a command.
  */
 export function* disconnectRevoked(
   context: CommandContext<RequestParts & ClientParts>,
   gone: ReadonlySet<User>,
-  changed?: User,
+  changed: ReadonlySet<User> = new Set(),
 ): Steps<void> {
-  const mayBeForbidden = changed !== undefined && !changed.selectors.some(({ allChannels }) => allChannels);
-  if (gone.size === 0 && !mayBeForbidden) return;
+  const limited = new Set([...changed].filter(({ selectors }) => !selectors.some(({ allChannels }) => allChannels)));
+  if (gone.size === 0 && limited.size === 0) return;
   yield* endClients(context, ({ connection: { user }, subscriber }) => {
     if (user === undefined) return false;
-    return gone.has(user) || (mayBeForbidden && user === changed && listensToForbidden(subscriber, user));
+    return gone.has(user) || (limited.has(user) && listensToForbidden(subscriber, user));
   });
 }
 

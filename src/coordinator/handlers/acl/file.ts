@@ -23,28 +23,29 @@ const NO_FILE = new Failure(
     'in the Redis configuration.',
 );
 
-/** Replaces all users with those in the file, or none on error. Only the default user's clients can stay connected. */
+/** Replaces all users with those in the file, or none on error. */
 async function load(context: CommandContext<Parts>): Promise<Answer> {
   const { access, config, log, slices } = context.server;
   if (config.current.aclfile === '') return NO_FILE;
   const users = await access.users.readFile(slices, context);
-  if (typeof users === 'string') {
-    log.warning('the ACL file was not loaded', {
-      error: textOf(users),
-      action: 'mend the file, then ACL LOAD; the old users stay in force',
-    });
-    return new Failure(`ERR ${textOf(users)}`);
-  }
-  return slices.run(replaceUsers(context, users), context);
+  const problem = typeof users === 'string' ? users : await slices.run(replaceUsers(context, users), context);
+  if (problem === undefined) return OK;
+  log.warning('the ACL file was not loaded', {
+    error: textOf(problem),
+    action: 'mend the file, then ACL LOAD; the old users stay in force',
+  });
+  return new Failure(`ERR ${textOf(problem)}`);
 }
 
-function* replaceUsers(context: CommandContext<Parts>, users: UserTable): Steps<Answer> {
+/** Returns an error message if nothing was replaced. */
+function* replaceUsers(context: CommandContext<Parts>, users: UserTable): Steps<string | undefined> {
   const { access } = context.server;
-  const gone = access.users.replaceAll(users);
-  yield* access.changed(access.users.default);
-  yield* access.forget(gone);
-  yield* disconnectRevoked(context, gone, access.users.default);
-  return OK;
+  const replaced = yield* access.users.replaceAll(users);
+  if (typeof replaced === 'string') return replaced;
+  yield* access.changed(replaced.changed);
+  yield* access.forget(replaced.gone);
+  yield* disconnectRevoked(context, replaced.gone, replaced.changed);
+  return undefined;
 }
 
 async function save(context: CommandContext<Parts>): Promise<Answer> {

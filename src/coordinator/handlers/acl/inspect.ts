@@ -10,6 +10,7 @@ import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { fromLatin1 } from '../../../base/system/bytes.js';
 import { latin1 } from '../../../config/commands/ascii.js';
 import { CATEGORIES } from '../../../config/commands/spec.js';
 import { type Command, commandByName, PUBLIC_COMMANDS, subcommandByName } from '../../../config/commands/table.js';
@@ -25,11 +26,6 @@ const SHOWN_MAX = 128;
 const PASSWORD_BITS = 256;
 const PASSWORD_BITS_MAX = 4096;
 const BITS_OF_DIGIT = 4;
-
-/** Converts a user name or rule, stored as a latin1 string, back to bytes. */
-export function bytesOf(text: string): Buffer {
-  return Buffer.from(text, 'latin1');
-}
 
 /** Lists all categories, or the commands in one category. */
 function cat(context: CommandContext<Parts>): Answer {
@@ -62,9 +58,9 @@ function genpass(context: CommandContext<Parts>): Answer {
 
 function selectorFields(selector: Selector): [Value, Value][] {
   return [
-    ['commands', bytesOf(selector.describeCommands())],
-    ['keys', bytesOf(selector.describeKeys())],
-    ['channels', bytesOf(selector.describeChannels())],
+    ['commands', fromLatin1(selector.describeCommands())],
+    ['keys', fromLatin1(selector.describeKeys())],
+    ['channels', fromLatin1(selector.describeChannels())],
   ];
 }
 
@@ -104,12 +100,12 @@ function* dryrun({ server, args, words }: CommandContext<Parts>): Steps<Answer> 
     return new Failure(`ERR wrong number of arguments for '${command.name}' command`);
   }
   const refusal = yield* refusalInSteps(user, command, request.slice(names));
-  return refusal === undefined ? OK : bytesOf(refusalText(user, refusal, true));
+  return refusal === undefined ? OK : fromLatin1(refusalText(user, refusal, true));
 }
 
 /** Creates a handler that replies with one string per user. */
 function listing(textOf: (user: User) => string): Handler<Parts> {
-  return inSlices((context) => arrayOf(context, context.server.access.users.all, (user) => bytesOf(textOf(user))));
+  return inSlices((context) => arrayOf(context, context.server.access.users.all, (user) => fromLatin1(textOf(user))));
 }
 
 export const ACL_INSPECT_HANDLERS: Handlers<Parts> = {

@@ -7,11 +7,11 @@ import type { Environment } from '../../../acceptor/environment.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { fromLatin1 } from '../../../base/system/bytes.js';
 import { Double, OK, type Value } from '../../../rings/messages/value.js';
 import { integerOf, wrongArguments } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
 import { arrayOf } from '../../request/long-reply.js';
-import { bytesOf } from './inspect.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts;
 
@@ -35,8 +35,8 @@ function describe(entry: AclLogEntry, now: number, toWallClock: (at: number) => 
     ['count', entry.count],
     ['reason', entry.reason],
     ['context', entry.context ?? 'toplevel'],
-    ['object', bytesOf(entry.object)],
-    ['username', bytesOf(entry.username)],
+    ['object', fromLatin1(entry.object)],
+    ['username', fromLatin1(entry.username)],
     ['age-seconds', new Double((now - entry.updated) / SECOND)],
     ['client-info', entry.clientInfo],
     ['entry-id', entry.id],

@@ -27,8 +27,8 @@ function* setuser(context: CommandContext<Parts>): Steps<Answer> {
   const draft = yield* access.users.draft(texts[0] ?? '', texts.slice(1));
   if (typeof draft === 'string') return new Failure(`ERR ${textOf(draft)}`);
   const user = access.users.put(draft);
-  yield* access.changed(user);
-  yield* disconnectRevoked(context, new Set(), user);
+  yield* access.changed(new Set([user]));
+  yield* disconnectRevoked(context, new Set(), new Set([user]));
   return OK;
 }
 

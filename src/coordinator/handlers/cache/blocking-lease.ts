@@ -45,9 +45,7 @@ class Leases {
 const LEASES = new WeakMap<Parts, Leases>();
 
 function leasesOf(server: Parts): Leases {
-  const leases = LEASES.get(server) ?? new Leases(server);
-  LEASES.set(server, leases);
-  return leases;
+  return LEASES.getOrInsertComputed(server, () => new Leases(server));
 }
 
 async function waitForLoad(context: Context, request: LeaseRequest<Buffer>, ms: number): Promise<Entry<Buffer>> {

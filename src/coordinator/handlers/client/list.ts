@@ -11,6 +11,7 @@ import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import { memoryOf } from '../../../acceptor/stats/client-memory.js';
 import { ownValue } from '../../../base/own.js';
+import { handleOf } from '../../../base/socket/handle.js';
 import { commandById } from '../../../config/commands/table.js';
 import { Failure, Verbatim } from '../../../rings/messages/value.js';
 import { integerOf, SYNTAX_ERROR } from '../../request/arguments.js';
@@ -43,15 +44,9 @@ export function typeOf(client: Client): ClientType {
   return client.isSubscribed ? 'pubsub' : 'normal';
 }
 
-/** Where a socket keeps its file descriptor, if it has one. TLS sockets keep it in Node's internal handle. */
-interface WithDescriptor {
-  readonly fd?: number | undefined;
-  readonly _handle?: { readonly fd?: number } | null;
-}
-
+/** A TLS socket has its file descriptor only in its handle. */
 function descriptorOf({ connection }: Client): number {
-  const socket = connection.socket as WithDescriptor;
-  return socket.fd ?? socket._handle?.fd ?? -1;
+  return (connection.socket as { readonly fd?: number }).fd ?? handleOf(connection.socket)?.fd ?? -1;
 }
 
 const NO_SUBSCRIPTIONS = new Subscriptions();

@@ -1,7 +1,7 @@
 /** In a cluster of several groups, HTTP's work on a held key is done by the group that owns it (for-other-groups.ts). */
 import { InProcessClient } from '../../../acceptor/clients/in-process/client.js';
 import type { InProcessParts } from '../../../acceptor/clients/in-process/connection.js';
-import { type Reply, ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
+import type { Reply } from '../../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import type { Held } from './hold-key.js';
 
@@ -44,16 +44,6 @@ export async function changeKey(
   database: number,
   args: readonly Uint8Array[],
 ): Promise<unknown> {
-  const reply = await askOwner(server, database, ['CHANGE', ...args]).catch((error) => {
-    // A node of a release before AMEND_LEVEL refuses the longer form, and has changed nothing.
-    const older = withoutAmending(args);
-    if (older === args || !(error instanceof ReplyError) || error.message !== 'ERR syntax error') throw error;
-    return askOwner(server, database, ['CHANGE', ...older]);
-  });
+  const reply = await askOwner(server, database, ['CHANGE', ...args]);
   return Array.isArray(reply) ? [reply[0], reply[1] && String(reply[1])] : reply;
-}
-
-/** Removes the last argument from `key guard expiry value amend`, and leaves other changes as they are. */
-export function withoutAmending(args: readonly Uint8Array[]): readonly Uint8Array[] {
-  return args.length === 5 ? args.slice(0, -1) : args;
 }

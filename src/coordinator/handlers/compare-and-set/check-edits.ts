@@ -1,6 +1,7 @@
 /** Checks a list of edits (engine/layout/edits.ts) from another node. The engine trusts the format. */
 
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { asBuffer } from '../../../base/system/bytes.js';
 import * as E from '../../../engine/layout/edits.js';
 import type { CollectionType } from './collection-types.js';
 
@@ -25,7 +26,7 @@ interface Sequence {
 export function* areEdits(bytes: Uint8Array, type: CollectionType): Steps<boolean> {
   // The engine parses the text.
   if (type.name === 'json') return bytes[0] === E.EDIT_JSON_SET || bytes[0] === E.EDIT_JSON_MERGE;
-  const list = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  const list = asBuffer(bytes);
   const sequence: Sequence = { strings: 0, hasPrepended: false, mayPrepend: true };
   for (let at = 0, edits = 1; at < list.length; edits++) {
     if (at + E.EDIT_HEADER > list.length) return false;

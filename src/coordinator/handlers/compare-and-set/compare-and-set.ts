@@ -14,13 +14,12 @@ import { parseReply } from '../../../acceptor/internal/parse-reply.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { Replication } from '../../../acceptor/replication/replication.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
-import { AMEND_LEVEL } from '../../../config/commands/levels.js';
 import { type Command, commandById, commandByName, commandId } from '../../../config/commands/table.js';
 import { EDIT_CREATING, EDIT_EXISTING, EDIT_REPLACING } from '../../../engine/layout/edits.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { optionsOf } from '../../request/replies.js';
 import type { ClusterParts } from '../../topology/parts.js';
-import { changeKey, inspectKey, withoutAmending } from './at-owner.js';
+import { changeKey, inspectKey } from './at-owner.js';
 import { type CollectionType, collectionTypeOf } from './collection-types.js';
 import { type CallOnKey, elementsDigest, type Held, withHeld } from './hold-key.js';
 
@@ -191,18 +190,13 @@ async function changeThroughLog(
           client: client.identity,
           connection,
           command: COMPARE_AND_SET,
-          args: atLevel(server, args),
+          args,
           words: [],
         });
     if (answer instanceof Failure) throw new ReplyError(answer.text);
     if (answer !== 0) return answer as Outcome;
   }
   throw new ReplyError('TRYAGAIN the key is changed by others all the time');
-}
-
-/** The arguments of `_compare-and-set` in a form that all members of the group can apply. */
-export function atLevel({ gate }: Pick<Parts, 'gate'>, args: readonly Uint8Array[]): readonly Uint8Array[] {
-  return gate.level < AMEND_LEVEL ? withoutAmending(args) : args;
 }
 
 /** The type as one byte (feature level 2), or a hash of the whole state. */

@@ -15,7 +15,7 @@ import { Failure, type Value } from '../../../rings/messages/value.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import { areEdits } from './check-edits.js';
 import { collectionTypeOf } from './collection-types.js';
-import { atLevel, COMPARE_AND_SET } from './compare-and-set.js';
+import { COMPARE_AND_SET } from './compare-and-set.js';
 import { type CallOnKey, elementsDigest, type Held, lengthOf, withHeld } from './hold-key.js';
 
 type Parts = RequestParts & SchedulingParts & ClusterParts;
@@ -69,7 +69,7 @@ async function change(context: Context): Promise<Answer> {
   if (!GUARD_LENGTHS.includes(args[1]?.length ?? 0) || !(await isChange(server, args.slice(2)))) return SYNTAX;
   const refusal = server.gate.refusal(args.length === 2 ? DEL : SET, server.acceptor.records.database(connection));
   if (refusal !== undefined) return new Failure(refusal);
-  return log.change({ server, client, connection, command: COMPARE_AND_SET, args: atLevel(server, args), words: [] });
+  return log.change({ server, client, connection, command: COMPARE_AND_SET, args, words: [] });
 }
 
 /** Whether these are the arguments of DEL, `_put` or `_edit` after the key. */

@@ -109,9 +109,8 @@ export function estimateOfNode(server: Parts): MissEstimate {
   return estimateFor(server.config.current, counts);
 }
 
-/** An older release answers nothing. */
-function countsIn(answer: Uint8Array): MissCounts[] {
-  return answer.length === 0 ? [] : [Buffer.from(answer).toString().split(' ').map(Number)];
+function countsIn(answer: Uint8Array): MissCounts {
+  return Buffer.from(answer).toString().split(' ').map(Number);
 }
 
 function reportOf({ missCurve, config }: Parts, others: readonly MissCounts[]): CurveReport {
@@ -129,7 +128,7 @@ export async function curveReport(server: Parts): Promise<CurveReport> {
   if (peers === undefined) return reportOf(server, []);
   const question = new Uint8Array();
   const groups = server.groups.map === undefined ? [] : askGroups(server, 'misses', question);
-  return reportOf(server, (await Promise.all([peers.ask('misses', question), ...groups])).flat().flatMap(countsIn));
+  return reportOf(server, (await Promise.all([peers.ask('misses', question), ...groups])).flat().map(countsIn));
 }
 
 function replyOf({

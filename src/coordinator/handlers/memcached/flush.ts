@@ -8,10 +8,11 @@ import type { PersistenceParts } from '../../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import { TIMER_MAX_MS } from '../../../base/timer.js';
 import { type Command, commandById, commandId } from '../../../config/commands/table.js';
+import { hasLog } from '../../../config/index.js';
 import { PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
 import { MC_RELATIVE_MAX } from '../../../engine/layout/memcached.js';
 import { Failure } from '../../../rings/messages/value.js';
-import { countKeys, flushKeys } from '../../partition/everywhere/keyspace.js';
+import { flushKeys } from '../../partition/everywhere/keyspace.js';
 import { binsOfDatabase } from '../../partition/protocol/map.js';
 import { errorAmong } from '../../request/replies.js';
 import type { SearchParts } from '../../search/indexes.js';
@@ -22,6 +23,7 @@ type Parts = Environment & RequestParts & SchedulingParts & ClusterParts & Persi
 const FLUSHDB = commandById(commandId('flushdb')) as Command;
 const DATABASE = 0;
 const SCOPE = { database: DATABASE, bins: binsOfDatabase(DATABASE) };
+const NO_DELAY = 'ERR flush_all takes no delay here: the keys would outlive a restart, and the delay would not';
 
 export class Flusher {
   readonly #server: Parts;
@@ -30,8 +32,6 @@ export class Flusher {
   #due = 0;
   /** Number of flush requests. */
   calls = 0;
-  /** The number of the latest request that was not refused. */
-  #accepted = 0;
 
   constructor(server: Parts) {
     this.#server = server;
@@ -39,23 +39,17 @@ export class Flusher {
 
   /** `seconds` is a memcached expiry time; zero or less flushes immediately. Resolves to a RESP error on failure. */
   async flush(connection: Connection, seconds: number): Promise<string | undefined> {
-    const call = ++this.calls;
-    const refusal = this.#server.gate.refusal(FLUSHDB);
+    this.calls++;
+    const { now, toWallClock, waitTime, groups, gate, config } = this.#server;
+    const refusal = gate.refusal(FLUSHDB);
     if (refusal !== undefined) return refusal;
-    const { now, toWallClock, waitTime, groups, everywhere } = this.#server;
+    const delayMs = seconds * 1000 - (seconds > MC_RELATIVE_MAX ? toWallClock(now()) : 0);
+    if (delayMs > 0 && (hasLog(config.current) || config.current.save.length !== 0)) return NO_DELAY;
     // Each group's part waits for slot locks, so their holders must not wait for this request.
     connection.command.setDiverted(groups.isPartitioned);
-    // A group that is down now would probably fail the flush, when nobody can be told any more.
-    const down =
-      seconds > 0 && groups.isPartitioned && (await countKeys(everywhere, SCOPE).then(() => undefined, errorOf));
-    if (down) return down;
-    // Another client's later request has replaced this one during the wait.
-    if (call < this.#accepted) return undefined;
-    this.#accepted = call;
     this.cancel();
-    if (seconds <= 0) return this.#empty();
-    const ms = seconds * 1000;
-    this.#due = waitTime() + (seconds > MC_RELATIVE_MAX ? ms - toWallClock(now()) : ms);
+    if (delayMs <= 0) return this.#empty();
+    this.#due = waitTime() + delayMs;
     this.#wait();
     return undefined;
   }
@@ -88,7 +82,7 @@ export class Flusher {
     const { groups, everywhere } = this.#server;
     if (groups.isPartitioned) return flushKeys(everywhere, SCOPE, ['flushdb']).then(() => undefined, errorOf);
     const error = await this.#server.longChanges.make(() => this.#emptyNow());
-    if (this.#server.replication() === undefined) await this.#server.saves.emptied();
+    await this.#server.saves.afterFlush();
     return error;
   }
 

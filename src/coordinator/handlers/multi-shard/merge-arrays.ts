@@ -79,7 +79,10 @@ class Source {
     this.#flush(merged);
     const chunk = this.#chunks[this.#nextChunk++];
     if (chunk === undefined) throw new Error("a shard's reply has too few elements");
-    this.#memory = viewsOf(Buffer.isBuffer(chunk) ? chunk : chunk.keeper.engine.bytes);
+    // A view of fixed length is much faster than the engine's.
+    this.#memory = viewsOf(
+      Buffer.isBuffer(chunk) ? chunk : chunk.keeper.engine.bytes.subarray(0, chunk.address + chunk.length),
+    );
     this.#at = Buffer.isBuffer(chunk) ? 0 : chunk.address;
     this.#moved = this.#at;
     this.#end = this.#at + chunk.length;

@@ -80,8 +80,7 @@ async function flush(context: CommandContext<Parts>): Promise<Answer> {
     server.tracking.invalidateAll();
     if (dropsIndexes) await server.indexes.flush();
   });
-  // With a log, the log entry already makes the flush durable.
-  if (command.name === 'flushall' && server.replication() === undefined) await server.saves.emptied();
+  if (command.name === 'flushall') await server.saves.afterFlush();
   return okOf(results);
 }
 

@@ -5,7 +5,7 @@ import type { Environment } from '../../../acceptor/environment.js';
 import { hostPortOf } from '../../../rings/messages/client-address.js';
 import { ALL_REPLICAS, REPLICAS_MAX } from '../../../rings/messages/peer-address.js';
 import { Failure, OK, Verbatim } from '../../../rings/messages/value.js';
-import { type LeaderlessParts, NOT_PARTITIONED } from '../../leaderless/leaderless.js';
+import type { LeaderlessParts } from '../../leaderless/leaderless.js';
 import { checkMap, parseCount } from '../../partition/protocol/parse.js';
 import { whyLoading } from '../../topology/document.js';
 import type { ClusterParts } from '../../topology/parts.js';
@@ -16,9 +16,10 @@ type Context = CommandContext<Parts>;
 
 const ONLY_BY_JOIN = 'a partitioned cluster is started with join';
 
+/** A member of 0.5.0 may have the option too. It would not start again in a partitioned cluster. */
 function refuseLeaderless({ leaderless }: Parts): void {
   if (leaderless.database !== undefined)
-    throw new Error(`${NOT_PARTITIONED}, but this node has leaderless-database set`);
+    throw new Error('this node has leaderless-database set, so its cluster stays as it was founded');
 }
 
 async function spread({ server, words }: Context): Promise<Answer> {

@@ -41,10 +41,9 @@ async function load({ server, client, args }: Context): Promise<Answer> {
   const [word, chunk, ...rest] = args as [Uint8Array, Uint8Array, ...Uint8Array[]];
   const token = parseCount(Buffer.from(word).toString());
   const { moves } = server.groups;
-  if (rest.length === 0) await moves.importer.load(token, chunk);
-  else if (rest.length > 1 || Buffer.concat(rest).toString().toUpperCase() !== 'AHEAD') throw new Error('syntax error');
+  if (Buffer.concat(rest).toString().toUpperCase() !== 'AHEAD') throw new Error('syntax error');
   // The request's memory is free once it is answered.
-  else await moves.loadAhead(client, token, new Uint8Array(chunk));
+  await moves.loadAhead(client, token, new Uint8Array(chunk));
   return OK;
 }
 

@@ -15,7 +15,7 @@ import { coverageOf } from '../../partition/everywhere/part.js';
 import { binsOfDatabase, type GroupId } from '../../partition/protocol/map.js';
 import { parseDefinition } from '../../search/create.js';
 import { type ByteString, bytesOf, type Definition } from '../../search/definition.js';
-import { REPEATED, type Round } from '../../search/inquiry.js';
+import type { Round } from '../../search/inquiry.js';
 import { inquiryOf, noSuchIndex, readsIndex, wordsOf } from '../../search/reads.js';
 import { waiting } from '../partition/everywhere/helpers.js';
 import { LEFT, newController } from './leaving.js';
@@ -38,7 +38,7 @@ type Share = readonly [bins: Uint8Array, ...replies: Buffer[]];
 /** A search waits until a new index has been built. */
 const SEARCH_MS = 120_000;
 const NOTHING: Share = [new Uint8Array()];
-/** In place of a round, and without bins, so that an older release does nothing. */
+/** In place of a round. */
 const CANCEL = 'cancel';
 /** The searches for other groups by their ids, also those that were cancelled before they arrived. */
 const running = new Map<string, AbortController>();
@@ -70,9 +70,10 @@ async function askGroup(context: Context, group: GroupId, request: Request, bins
   const { command, words, round, signal, digest } = request;
   signal.throwIfAborted();
   const id = randomUUID();
-  // An older release knows a repeated round only by this very text.
-  const text = round.join(' ') === `${REPEATED}` ? `${REPEATED}` : `${round.join(' ')}#${id}`;
-  const message = ['GROUP', 'SEARCH', bins, text, digest, command.name, ...words.map(bytesOf)];
+  const text = `${round.join(' ')}#${id}`;
+  // Release 0.5.0 has another default scorer. A client's own SCORER comes later, and wins.
+  const sent = command.name === 'ft.search' ? words.toSpliced(2, 0, 'SCORER', 'BM25STD') : words;
+  const message = ['GROUP', 'SEARCH', bins, text, digest, command.name, ...sent.map(bytesOf)];
   const cancel = (): void => {
     const cancelling = ['GROUP', 'SEARCH', '', `${CANCEL}#${id}`, digest, command.name, ''];
     links.callGroup(group, cancelling, { purpose: CANCEL, timeoutMs: SEARCH_MS }).catch(() => {});

@@ -11,7 +11,6 @@ import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import { OOM } from '../../../acceptor/scheduling/gate.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import { latin1 } from '../../../config/commands/ascii.js';
-import { levelRefusal, SEARCH_LEVEL } from '../../../config/commands/levels.js';
 import { commandId } from '../../../config/commands/table.js';
 import { ACCESS_READ, ACCESS_WRITE } from '../../../engine/layout/rights.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
@@ -94,12 +93,10 @@ async function createHere(context: Context, definition: Definition): Promise<Ans
 }
 
 async function create(context: Context): Promise<Answer> {
-  const { server, client, connection, command, args } = context;
+  const { server, client, connection, args } = context;
   checkSize(args);
   const definition = parseDefinition(args.map(latin1));
   if (context.isLogged) return add(context, definition);
-  const { level } = server.gate;
-  if (level < SEARCH_LEVEL) return new Failure(levelRefusal(`'${command.name}'`, SEARCH_LEVEL, level));
   if (server.acceptor.records.database(connection) !== 0) return new Failure('Cannot create index on db != 0');
   checkRights(context, definition);
   const answer = await (concernsGroups(context)

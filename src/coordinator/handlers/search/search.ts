@@ -7,10 +7,8 @@ import type { Answer, CommandContext } from '../../../acceptor/clients/handler.j
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
-import type { ShardPort } from '../../../acceptor/shards/shard-port.js';
 import { ACCESS_READ } from '../../../engine/layout/rights.js';
 import { LongWriter } from '../../request/long-reply.js';
-import { withDefaultScorer } from '../../search/default-scorer.js';
 import type { ByteString } from '../../search/definition.js';
 import { type Inquiry, ReplyReader, type Round } from '../../search/inquiry.js';
 import type { Part } from '../../search/plan.js';
@@ -20,9 +18,6 @@ import { untilClientLeaves } from './leaving.js';
 import { askShards, currentIndex, type ShardParts } from './shards.js';
 
 type Context = CommandContext<ShardParts & Environment & ClientParts>;
-
-const COUNTS_WORDS = 'A text search is ranked by counting words, so its order differs from that in Redis';
-const SCORER_ADVICE = { action: "set 'search-default-scorer BM25STD' on all nodes, or give the search a SCORER" };
 
 function* merge(
   inquiry: Inquiry,
@@ -38,14 +33,13 @@ function* merge(
 export async function readIndex(context: Context): Promise<Answer> {
   const { server, connection, command } = context;
   if (server.acceptor.records.database(connection) !== 0) return OTHER_DATABASE;
-  const words = withDefaultScorer(command, wordsOf(context.args), (server.ports[0] as ShardPort).engine);
+  const words = wordsOf(context.args);
   const name = words[0] as ByteString;
   const index = server.groups.isPartitioned ? undefined : await currentIndex(context, name);
   const definition = index?.definition ?? (await definitionInCluster(context, name));
   const refusal = server.access.prefixRefusal(connection, command, definition.prefixes, ACCESS_READ);
   if (refusal !== undefined) return refusal;
   const inquiry = inquiryOf(command, definition, words);
-  if (inquiry.countsWords) server.log.warningOnce(COUNTS_WORDS, SCORER_ADVICE);
   const writer = new LongWriter(context);
   await untilClientLeaves(context, inquiry, async (signal) => {
     for (let round: Round | undefined = inquiry.firstRound; round !== undefined;) {

@@ -46,17 +46,7 @@ function set({ server, client, words }: CommandContext<Parts>): Answer | Promise
     return new Failure(
       "ERR CONFIG SET failed (possibly related to argument 'save') - cluster-storage memory writes no files",
     );
-  const change = (): (() => void) => {
-    const before = server.config.current.minReplicasToWrite;
-    const undo = server.config.set(pairs, { local: client.isLocal });
-    // Of the options without effect, this is the one on which the safety of writes depends in Redis.
-    if (server.config.current.minReplicasToWrite > before) {
-      server.log.warningOnce('min-replicas-to-write has no effect: writes are acknowledged with fewer copies too', {
-        action: "run a cluster, which acknowledges a write once most of its 'replicas' have it, or send WAIT",
-      });
-    }
-    return undo;
-  };
+  const change = (): (() => void) => server.config.set(pairs, { local: client.isLocal });
   // Switching the log on or off saves the data, which can take a while.
   if (pairs.some(([name]) => name.toLowerCase() === 'appendonly'))
     return server

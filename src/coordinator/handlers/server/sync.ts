@@ -46,8 +46,7 @@ const ANNOUNCED = new WeakMap<Client, Announced>();
 
 function replconf({ client, words }: CommandContext): Answer {
   if (words.length % 2 !== 0) return SYNTAX_ERROR;
-  const announced = ANNOUNCED.get(client) ?? {};
-  ANNOUNCED.set(client, announced);
+  const announced = ANNOUNCED.getOrInsert(client, {});
   for (let i = 0; i < words.length; i += 2) {
     const option = (words[i] as string).toLowerCase();
     const value = words[i + 1] as string;

@@ -74,6 +74,7 @@ function setmetatable(...args: LuaValue[]): LuaResults {
     argumentError(2, 'nil or table expected');
   }
   if (metamethod(table, '__metatable') !== undefined) raise('cannot change a protected metatable');
+  table.beforeReshaping();
   table.beforeWrite();
   table.metatable = metatable;
   return table;

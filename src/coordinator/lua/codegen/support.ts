@@ -19,7 +19,7 @@ import {
   settle,
 } from '../runtime/operators.js';
 import { state } from '../runtime/state.js';
-import { LuaTable, type LuaValue } from '../runtime/table.js';
+import { assignCaptured, LuaTable, type LuaValue } from '../runtime/table.js';
 import { first, NONE, nth } from '../runtime/values.js';
 import { watch } from '../runtime/watch.js';
 
@@ -37,6 +37,7 @@ export const SUPPORT: Readonly<Record<string, unknown>> = {
   allocate,
   append,
   arithmetic,
+  assignCaptured,
   callee,
   concat,
   dynamicFunction,

@@ -48,7 +48,8 @@ export function read(out: Writer, variable: Variable): Value {
 }
 
 export function write(out: Writer, variable: Variable, value: Value): void {
-  out.emit(`${identifier(variable)}=${value.code};`);
   const { owner } = variable;
-  if (out.chunk.mode.isWatched && owner !== out.body) out.emit(`if(w${owner.level})watch.changed=true;`);
+  const name = identifier(variable);
+  const isWatched = out.chunk.mode.isWatched && owner !== out.body;
+  out.emit(`${name}=${isWatched ? `assignCaptured(${value.code},${name},w${owner.level})` : value.code};`);
 }

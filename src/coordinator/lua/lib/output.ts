@@ -3,12 +3,13 @@
  * Lua code may run between `beginOutput` and `endOutput`.
  */
 
+import { Buffer } from 'node:buffer';
+import { latin1Slice, latin1Write } from '../../../base/system/bytes.js';
 import { formatNumber } from '../number/format.js';
 import { allocateString, checkStringLength } from '../runtime/errors.js';
 import { flat } from '../runtime/flat.js';
 import { step } from '../runtime/meter.js';
 import { state } from '../runtime/state.js';
-import { newBuffer } from './buffer.js';
 
 const CHUNK_BYTES = 8192;
 /** Up to this length, a loop copies faster than a call into Node.js. */
@@ -16,7 +17,7 @@ const SHORT = 24;
 /** The cost of converting a number other than a small integer to text. */
 export const CONVERSION_STEPS = 20;
 
-const chunk = newBuffer(CHUNK_BYTES);
+const chunk = Buffer.alloc(CHUNK_BYTES);
 const fromBytes = String.fromCharCode as (...bytes: (number | undefined)[]) => string;
 const output = { used: 0 };
 
@@ -98,7 +99,7 @@ export function append(text: string, more: string): string {
 
 function writeLong(text: string): void {
   step(5);
-  if (text.length <= CHUNK_BYTES - output.used) output.used += chunk.latin1Write(text, output.used, text.length);
+  if (text.length <= CHUNK_BYTES - output.used) output.used += latin1Write.call(chunk, text, output.used, text.length);
   else {
     flush();
     state.partialText = append(state.partialText, text);
@@ -112,7 +113,7 @@ function flush(): void {
 }
 
 function chunkText(length: number): string {
-  if (length > 12) return chunk.latin1Slice(0, length);
+  if (length > 12) return latin1Slice.call(chunk, 0, length);
   // Faster than a call into Node.js.
   const c = chunk;
   return fromBytes(c[0], c[1], c[2], c[3], c[4], c[5], c[6], c[7], c[8], c[9], c[10], c[11]).slice(0, length);

@@ -57,6 +57,7 @@ function joinStrings(elements: readonly LuaValue[], separator: string): string |
 
 function insert(...args: LuaValue[]): LuaResults {
   const table = checkTable(args, 1);
+  table.beforeReshaping();
   if (args.length === 2) table.push(args[1]);
   else if (args.length === 3) insertAt(table, checkInt(args, 2), args[2]);
   else raise("wrong number of arguments to 'insert'");
@@ -81,6 +82,7 @@ function remove(...args: LuaValue[]): LuaResults {
   const length = table.length();
   const position = optInt(args, 2, length);
   if (position < 1 || position > length) return NONE;
+  table.beforeReshaping();
   const value = table.get(position);
   if (table.isDense()) {
     step((length - position) >> 2);

@@ -24,6 +24,7 @@ export function beginRun(realm: Realm, supervisor: Supervisor = UNSUPERVISED): v
 export function endRun(): void {
   meter.supervisor = UNSUPERVISED;
   watch.loading = false;
+  watch.refusal = undefined;
   state.threadGlobals = undefined;
   state.coroutine = undefined;
   state.ids = undefined;

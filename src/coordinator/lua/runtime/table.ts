@@ -5,7 +5,7 @@
 import { LuaError } from './errors.js';
 import { allocate, step } from './meter.js';
 import { bestArraySize, capacityFor, findBorder, isIndex, MAX_ARRAY_SIZE } from './sizing.js';
-import { watch } from './watch.js';
+import { beforeAltering, watch } from './watch.js';
 
 /** nil is undefined. A string has one byte in each character. */
 export type LuaValue = undefined | boolean | number | string | LuaTable | LuaFunction | LuaOpaque;
@@ -89,7 +89,7 @@ export class LuaTable {
 
   /** Raises an error if the table is read-only or the key is nil or NaN. */
   set(key: LuaValue, value: LuaValue): void {
-    if (this.guard !== UNGUARDED) this.beforeWrite();
+    if (this.guard !== UNGUARDED) this.beforeSet(key, value);
     if (typeof key === 'number' && (key | 0) === key && key > 0 && key <= this.arraySize) {
       if (key === this.array.length + 1 && value !== undefined) this.array.push(value);
       else this.setElement(key - 1, value);
@@ -109,6 +109,21 @@ export class LuaTable {
     } finally {
       this.guard = guard;
     }
+  }
+
+  /** A watched table may get further keys, as a memo does. */
+  private beforeSet(key: LuaValue, value: LuaValue): void {
+    if (this.guard === WATCHED && watch.refusal !== undefined) {
+      const old = this.get(key);
+      if (old !== undefined && old !== value) beforeAltering();
+      watchAll(value);
+    }
+    this.beforeWrite();
+  }
+
+  /** Must precede a change of the metatable, or of the table as a list, whose length is state too. */
+  beforeReshaping(): void {
+    if (this.guard === WATCHED) beforeAltering();
   }
 
   /** Must precede a change to `metatable` or directly to `array`. */
@@ -314,4 +329,24 @@ function findLongKey(keys: readonly unknown[], key: string): number {
     step(key.length >> 8);
     return other === key;
   });
+}
+
+/** A table that a run stores among the watched values is as lasting as those, and so are the tables in it. */
+function watchAll(root: LuaValue): void {
+  for (const open = [root]; open.length !== 0;) {
+    const table = open.pop();
+    if (!(table instanceof LuaTable) || table.guard !== UNGUARDED) continue;
+    table.guard = WATCHED;
+    for (const part of [table.array, table.values]) for (const value of part) open.push(value);
+  }
+}
+
+/** Returns the new value of a captured variable. A watched one that is nil may get a table or a function, to be set up lazily. */
+export function assignCaptured(value: LuaValue, old: LuaValue, isWatched: boolean): LuaValue {
+  if (!isWatched) return value;
+  if (value !== old && (old !== undefined || (typeof value !== 'object' && typeof value !== 'function')))
+    beforeAltering();
+  if (watch.refusal !== undefined) watchAll(value);
+  watch.changed = true;
+  return value;
 }

@@ -5,6 +5,7 @@
  */
 
 import type { ShardPort } from '../../../acceptor/shards/shard-port.js';
+import { sum, sumOf } from '../../../base/sum.js';
 import { commandId } from '../../../config/commands/table.js';
 import { BINS } from '../../../engine/layout/bins.js';
 import { WEIGHT_ENTRY } from '../../../engine/layout/transfer.js';
@@ -49,7 +50,6 @@ interface Counts {
   readonly bytes: number;
 }
 
-const sum = <T>(all: readonly T[], of: (each: T) => number): number => all.reduce((total, each) => total + of(each), 0);
 const ALL_BINS = Array.from({ length: BINS }, (_, bin) => bin);
 
 export class Census {
@@ -110,8 +110,12 @@ class ShardCensus {
     const used = new Set(ALL_BINS.filter((bin) => counts.keys[bin] !== 0).map(databaseOfBin));
     for (const database of this.#laps.keys()) if (!used.has(database)) this.#laps.delete(database);
     for (const database of used) {
-      const lap = this.#laps.get(database) ?? { prefix: 0, samples: [], unchangedShare: 0, steadyShare: 0 };
-      this.#laps.set(database, lap);
+      const lap = this.#laps.getOrInsertComputed(database, () => ({
+        prefix: 0,
+        samples: [],
+        unchangedShare: 0,
+        steadyShare: 0,
+      }));
       lap.unchangedShare = 0;
       if (this.#resized === counts) lap.steadyShare = 0;
     }
@@ -123,15 +127,15 @@ class ShardCensus {
     samples.push(sample);
     lap.unchangedShare += sample.share;
     lap.steadyShare += sample.share;
-    while (sum(samples.slice(1), ({ share }) => share) >= 1) samples.shift();
+    while (sumOf(samples.slice(1), ({ share }) => share) >= 1) samples.shift();
     for (const size of SIZES) {
       const totals = binsOfDatabase(database).map((bin) => ({
         bin,
-        keys: sum(samples, ({ keys }) => keys[bin] as number),
-        bytes: sum(samples, (each) => each[size][bin] as number),
+        keys: sumOf(samples, ({ keys }) => keys[bin] as number),
+        bytes: sumOf(samples, (each) => each[size][bin] as number),
       }));
       // A bin that no sample has met is taken to be like the others.
-      const usual = sum(totals, ({ bytes }) => bytes) / (sum(totals, ({ keys }) => keys) || 1);
+      const usual = sumOf(totals, ({ bytes }) => bytes) / (sumOf(totals, ({ keys }) => keys) || 1);
       for (const { bin, keys, bytes } of totals) this.#averages[size][bin] = keys === 0 ? usual : bytes / keys;
     }
   }
@@ -170,7 +174,7 @@ function distance(a: readonly number[], b: readonly number[]): number {
 function isSteady(before: Counts, { keys, bytes }: Counts): boolean {
   return (
     Math.abs(bytes - before.bytes) < STEADY_PART * bytes &&
-    distance(before.keys, keys) < STEADY_PART * sum(keys, Number) &&
+    distance(before.keys, keys) < STEADY_PART * sum(keys) &&
     keys.every((count, bin) => count === 0 || before.keys[bin] !== 0)
   );
 }

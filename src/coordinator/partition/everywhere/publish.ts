@@ -6,6 +6,7 @@
 
 import type { Environment } from '../../../acceptor/environment.js';
 import type { Forward } from '../../../acceptor/pubsub/publisher.js';
+import { asBuffer } from '../../../base/system/bytes.js';
 import type { Groups } from '../groups.js';
 import { type GroupId, liveGroups } from '../protocol/map.js';
 
@@ -106,8 +107,9 @@ function pack(messages: readonly Message[], bytes: number): Buffer {
 }
 
 /** Throws if the batch is malformed. */
-export function* unpack({ buffer, byteOffset, length }: Uint8Array): Generator<Message, void> {
-  const batch = Buffer.from(buffer, byteOffset, length);
+export function* unpack(bytes: Uint8Array): Generator<Message, void> {
+  const batch = asBuffer(bytes);
+  const { length } = bytes;
   for (let at = 0; at < length;) {
     const name = at + HEAD_BYTES;
     const start = name > length ? name : name + batch.readUInt32LE(at + 1);

@@ -1,4 +1,5 @@
 /** Opens a connection to another node's client port and logs in. */
+
 import { once } from 'node:events';
 import { connect, type OnReadOpts, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
@@ -7,6 +8,7 @@ import { RequestWriter, type Word } from '../../../acceptor/clients/in-process/r
 import { readNodeTls } from '../../../acceptor/tls/settings.js';
 import { HAS_ONREAD } from '../../../base/system/runtime.js';
 import { NODE_USER, OTHER_SECRET, prove, secretsOf } from '../../../config/cluster-secret.js';
+import { TOO_OLD } from '../../../config/commands/levels.js';
 import type { Config } from '../../../config/index.js';
 import { bytesOfText } from '../../../config/text/byte-text.js';
 import type { HostPort } from '../../../rings/messages/client-address.js';
@@ -20,6 +22,9 @@ export interface LinkAddress extends HostPort {
 /** The `lib-name` of a relay whose node routes a blocked command again when its keys have moved. */
 export const RELAY_LIBRARY = 'ringshard-relay';
 
+/** Links have no handshake that names a release. But none before 0.5.0 lists GROUP UNLOCK in its reply to this. */
+const PROBE = ['GROUP', 'HELP'];
+
 const KEEP_ALIVE_MS = 5000;
 const READ_BYTES = 64 * 1024;
 /** For all sockets that lend their data. A new buffer for each read causes full garbage collections under load. */
@@ -28,7 +33,7 @@ let readBuffer: Buffer | undefined;
 /** By socket: the one below its TLS, and the other node's name for the link. */
 const dialed = new WeakMap<Socket, { readonly tcp: Socket; readonly ticket: string }>();
 
-/** '' from an earlier release, and for a link to any cluster. */
+/** '' for a link to any cluster. */
 export function ticketOf(socket: Socket): string {
   return dialed.get(socket)?.ticket ?? '';
 }
@@ -47,6 +52,12 @@ export class NoAnswer extends Error {
   constructor(isConnected: boolean) {
     super('no answer');
     this.isConnected = isConnected;
+  }
+}
+
+export class TooOld extends Error {
+  constructor() {
+    super(`ERR that node ${TOO_OLD}`);
   }
 }
 
@@ -83,7 +94,7 @@ export async function dial(
   };
   return open(config, address, cluster, options, bySecret).catch((error: Error) => {
     if (!error.message.startsWith('WRONGPASS ')) throw error;
-    // A common password does not make one cluster. But a member may have an earlier release, or no secret yet.
+    // A common password does not make one cluster. But a member may have no secret yet.
     if (cluster === '' && (hasSecret || isRequired)) throw new Error(`ERR ${OTHER_SECRET}`);
     return byPassword();
   });
@@ -108,9 +119,10 @@ async function open(
     await once(socket, config.tlsCluster ? 'secureConnect' : 'connect');
     socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
     const [login, link] = [await logIn(socket), ['GROUP', 'LINK', cluster, ...settings]];
-    if (guest !== undefined) await greet(socket, [...login, ['GROUP', 'ENTER', guest]]);
     const last = settings.length === 0 ? [link] : [['CLIENT', 'SETINFO', 'LIB-NAME', RELAY_LIBRARY], link];
-    const [, ticket = ''] = String(await greet(socket, guest === undefined ? [...login, ...last] : last)).split(' ');
+    let reply = await greet(socket, [...login, PROBE, ...(guest === undefined ? last : [['GROUP', 'ENTER', guest]])]);
+    if (guest !== undefined) reply = await greet(socket, last);
+    const [, ticket = ''] = String(reply).split(' ');
     dialed.set(socket, { tcp, ticket });
     return socket;
   } catch (error) {
@@ -158,7 +170,10 @@ function greet(socket: Socket, requests: readonly (readonly Word[])[]): Promise<
       wantsBytes: () => false,
       push: () => {},
       reply: (reply) => {
-        if (reply instanceof ReplyError) reject(new Error(reply.message));
+        // A user may lack the right to PROBE.
+        if (requests.at(-left) === PROBE) {
+          if (Array.isArray(reply) && !String(reply).includes('UNLOCK')) reject(new TooOld());
+        } else if (reply instanceof ReplyError) reject(new Error(reply.message));
         if (--left !== 0) return;
         socket.off('data', feed).off('close', closed);
         resolve(reply);

@@ -1,16 +1,18 @@
 /** This node's links to other nodes, opened on demand. A node answers one link's requests in order, so each purpose has its own. */
+
 import type { Socket } from 'node:net';
 import { type Reply, ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import { LOADING } from '../../../acceptor/scheduling/gate.js';
 import { monotonic } from '../../../base/system/clocks.js';
+import { TOO_OLD } from '../../../config/commands/levels.js';
 import { hostPortText } from '../../../rings/messages/client-address.js';
 import { guestGroupOf } from '../../../rings/messages/guest-address.js';
 import { type FailureTimes, failureTimes } from '../../../rings/messages/trouble.js';
 import { NOT_JOINED } from '../membership/join-protocol.js';
 import { type ClusterMap, findGroup, type Group, type GroupId, type GroupNode, liveGroups } from '../protocol/map.js';
-import { abort, type DialOptions, dial, type LinkAddress, NoAnswer, ticketOf } from './dial.js';
+import { abort, type DialOptions, dial, type LinkAddress, NoAnswer, TooOld } from './dial.js';
 import { type CallOptions, Link } from './link.js';
 import { addressKey, Liveness } from './liveness.js';
 import { awaitOutcomes, type BrokenLink } from './outcomes.js';
@@ -49,8 +51,6 @@ export class Links {
   });
   /** A map's groups by the `addressKey` of their leaders. */
   #leaders: { readonly map?: ClusterMap | undefined; readonly groups: Map<string, GroupId> } = { groups: new Map() };
-  /** The open links that have no ticket. */
-  readonly #toEarlierReleases = new Set<Socket>();
   #isClosed = false;
 
   /** `isLost`: a cluster without disks has given the group up. */
@@ -62,11 +62,6 @@ export class Links {
 
   get times(): FailureTimes {
     return failureTimes(this.#environment.config.current);
-  }
-
-  /** Whether a node of the cluster is known to run a release before 0.4.0. */
-  get hasEarlierRelease(): boolean {
-    return this.#toEarlierReleases.size !== 0;
   }
 
   /** The address at which nodes reach each other. */
@@ -124,7 +119,7 @@ export class Links {
    * (silence.ts), for which `wait` says what it waits for. A relay has settings.
    */
   async dial(address: LinkAddress, wait: () => Wait, options: DialOptions, end = abort): Promise<Socket> {
-    const { config, elapsed } = this.#environment;
+    const { config, elapsed, log } = this.#environment;
     const began = elapsed();
     const silent = new AbortController();
     const opening = { address, isReplaceable: false, dialMs: 0, bytesRead: () => 0 };
@@ -132,8 +127,6 @@ export class Links {
     try {
       const cluster = this.#map()?.cluster ?? '';
       const socket = await dial(config.current, address, cluster, { ...options, signal: silent.signal });
-      if (cluster !== '' && ticketOf(socket) === '')
-        this.#toEarlierReleases.add(socket.once('close', () => this.#toEarlierReleases.delete(socket)));
       const closed = this.#silence.add({
         ...{ address, wait, isReplaceable: options.settings !== undefined, dialMs: elapsed() - began },
         bytesRead: () => socket.bytesRead,
@@ -146,6 +139,7 @@ export class Links {
       return socket.once('close', closed);
     } catch (error) {
       this.#noteError(address, error as Error);
+      if (error instanceof TooOld) log.warningOnce(`a node ${TOO_OLD}`, { address: hostPortText(address) });
       throw new Unreachable(`${hostPortText(address)}: ${(error as Error).message}`, { cause: error });
     } finally {
       opened();

@@ -21,7 +21,7 @@ const POLL_MS = 10;
 export interface BrokenLink {
   readonly group: GroupId;
   readonly node: GroupNode;
-  /** The node's name for the link. An earlier release has none, and cannot be asked. */
+  /** The node's name for the link. */
   readonly ticket: string;
   /** Whether the node led its group when the writes were sent. */
   readonly led: boolean;

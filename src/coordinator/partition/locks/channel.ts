@@ -77,8 +77,6 @@ export class RemoteChannel implements Channel {
   #dialect: Dialect;
   /** The relay goes to the leader, and has the dialect that it was opened with. */
   #isReusable = true;
-  /** An earlier release would answer GROUP UNLOCK. */
-  #mayHaveLocks = false;
 
   constructor(server: ForwardingParts, client: Client, borrowed: BorrowedRelay, dialect: Dialect, node: string) {
     this.#server = server;
@@ -99,8 +97,6 @@ export class RemoteChannel implements Channel {
     this.#borrowed.relay.send(sent);
     const reply = await sent.reply;
     const error = errorOf(reply);
-    if (error?.startsWith('ERR unknown subcommand')) return 'unsupported';
-    this.#mayHaveLocks = true;
     const outcome = error === undefined ? lockReplyIn(reply as Buffer[]) : new Failure(error);
     this.#isReusable &&= outcome === 'granted' || outcome === 'busy';
     return outcome;
@@ -129,7 +125,7 @@ export class RemoteChannel implements Channel {
       relay.close();
       return;
     }
-    if (this.#mayHaveLocks) relay.send(new Call(this.#client.connection, UNLOCK, { writes: false, count: 0 }));
+    relay.send(new Call(this.#client.connection, UNLOCK, { writes: false, count: 0 }));
     relay.isPinned = false;
     end();
   }

@@ -9,6 +9,7 @@
  *
  * Next: channel.ts, and lock-server.ts at each group's leader.
  */
+import { assert, debugAssert } from '../../../base/assert.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { GroupId } from '../protocol/map.js';
 import { ESCALATION_LOCK, type LockId } from './lock-id.js';
@@ -38,8 +39,17 @@ export const LOCKED = new Failure('TRYAGAIN a split transaction or script keeps 
 const LOST = new Failure('TRYAGAIN it has lost its locks');
 const NO_LEADER = new Failure("CLUSTERDOWN the key's group has no leader, or its slot is still moving");
 
-/** - unsupported: the leader has an earlier release. A Failure is an error of the leader, or a broken channel. */
-export type LockOutcome = LockReply | 'unsupported' | Failure;
+/** A Failure is an error of the leader, or a broken channel. */
+export type LockOutcome = LockReply | Failure;
+
+/**
+ * A unit never returns to an earlier phase.
+ *
+ * - early: it has changed nothing, so it may release its locks and start over.
+ * - written: it must keep its locks to its end, and can only wait for further ones.
+ * - unlocked: it has given up its locks, and its further steps are ordinary requests.
+ */
+type Phase = 'early' | 'written' | 'unlocked';
 
 /** A connection to a group's leader. Its locks end when it closes. */
 export interface LockChannel {
@@ -49,7 +59,7 @@ export interface LockChannel {
   end(): void;
 }
 
-export type Unisolated = 'long' | 'deadlock' | 'all keys' | 'earlier release';
+export type Unisolated = 'long' | 'deadlock' | 'all keys';
 
 /** What a unit's locks need to know of its scripts. The script executor keeps it up to date. */
 export interface ScriptProgress {
@@ -87,11 +97,10 @@ export class LockClient<Channel extends LockChannel> {
   readonly wanted = new Set<LockId>();
   readonly #open = new Map<GroupId, Open<Channel>>();
   readonly #held = new Map<LockId, Open<Channel>>();
-  /** The unit has given up its locks, and its further steps are ordinary requests. */
-  isUnlocked = false;
-  /** The unit cannot start over. */
+  #phase: Phase = 'early';
+  /** A step may have written, with or without locks. */
   hasEffects = false;
-  /** It has needed a further lock after that. */
+  /** It has needed a further lock in the phase `written`. */
   hasLockedLate = false;
   readonly script: ScriptProgress = { thread: undefined, hasCalled: false };
   #deadline: number | undefined;
@@ -113,6 +122,10 @@ export class LockClient<Channel extends LockChannel> {
     this.#isShared = isShared;
   }
 
+  get isUnlocked(): boolean {
+    return this.#phase === 'unlocked';
+  }
+
   /**
    * Locks the step's slots, and calls `send`, which must use the channel of each. Resolves to undefined without that if the
    * unit is unlocked. Rejects with START_OVER, or with the error that ends the unit.
@@ -124,6 +137,7 @@ export class LockClient<Channel extends LockChannel> {
   ): Promise<T | undefined> {
     return this.#inTurn(async () => {
       const { now, timeoutMs } = this.#ports;
+      debugAssert(this.#phase !== 'written' || this.#steps !== 0, 'a unit that has written does not start over');
       // Requests that wait for its locks would soon time out.
       const isSlow = this.#steps >= SLOW_STEPS_MIN && now() - this.#firstStepAt > timeoutMs / 2;
       if (isSlow || this.#steps >= STEPS_MAX) await this.#unlock('long');
@@ -131,9 +145,12 @@ export class LockClient<Channel extends LockChannel> {
       if (this.#mayHaveExpired) await this.#confirm([...this.#open.values()]);
       this.hasEffects ||= writes;
       if (this.isUnlocked) return undefined;
+      debugAssert(!(writes && this.#isShared) || locks.length === 0, 'no slot is written under a shared lock');
+      if (writes) this.#phase = 'written';
       if (this.#steps++ === 0) this.#firstStepAt = now();
       return send((lock) => {
-        const open = this.#held.get(lock) as Open<Channel>;
+        const open = this.#held.get(lock);
+        assert(open !== undefined, 'a slot is locked before a step uses it');
         open.sentAt = now();
         open.isInDoubt = false;
         return open.channel;
@@ -144,7 +161,7 @@ export class LockClient<Channel extends LockChannel> {
   /** Call if a step has failed. Throws START_OVER if that is because its channel has closed, and the unit may do so. */
   checkChannels(): void {
     const isBroken = [...this.#open.values()].some(({ channel }) => channel.isClosed);
-    if (isBroken && !this.hasEffects && ++this.#failures < FAILURES_MAX) throw this.#lost();
+    if (isBroken && this.#phase === 'early' && ++this.#failures < FAILURES_MAX) throw this.#lost();
   }
 
   /** For a step that cannot run under locks. Rejects like `step`. */
@@ -190,7 +207,7 @@ export class LockClient<Channel extends LockChannel> {
     if (this.isUnlocked) return;
     await this.#confirm([...this.#open.values()]);
     this.release();
-    this.isUnlocked = true;
+    this.#phase = 'unlocked';
     this.#ports.onUnisolated(reason);
   }
 
@@ -210,13 +227,14 @@ export class LockClient<Channel extends LockChannel> {
   }
 
   #lost(): Failure {
-    return this.hasEffects || this.#ports.now() > (this.#deadline as number) ? LOST : START_OVER;
+    return this.#phase !== 'early' || this.#ports.now() > (this.#deadline as number) ? LOST : START_OVER;
   }
 
   #call(open: Open<Channel>, locks: readonly LockId[], waitMs: number): Promise<LockOutcome> {
+    debugAssert(!this.isUnlocked, 'an unlocked unit neither takes nor renews locks');
     open.sentAt = this.#ports.now();
     // A unit that has waited for long has lost its place in a queue, and gets one at the front.
-    const isUrgent = this.hasEffects || open.sentAt > (this.#deadline as number);
+    const isUrgent = this.#phase === 'written' || open.sentAt > (this.#deadline as number);
     return open.channel.lock({ locks, isShared: this.#isShared, isUrgent, waitMs });
   }
 
@@ -247,13 +265,14 @@ export class LockClient<Channel extends LockChannel> {
 
   async #acquire(locks: readonly LockId[]): Promise<void> {
     for (const lock of locks) this.wanted.add(lock);
+    debugAssert(this.#held.size <= this.wanted.size, 'a lock that is held stays wanted');
     if (this.wanted.size === this.#held.size) return;
     this.#deadline ??= this.#ports.now() + this.#ports.timeoutMs;
     if (this.#steps !== 0) for (const open of this.#open.values()) open.isInDoubt = true;
-    const outcome = await (this.hasEffects ? this.#acquireLate() : this.#acquireEarly());
+    const isLate = this.#phase === 'written';
+    const outcome = await (isLate ? this.#acquireLate() : this.#acquireEarly());
     const mustStayIsolated = this.#held.has(ESCALATION_LOCK) || this.#hasSkippedEscalation;
-    if (outcome === 'unsupported') await this.#unlock('earlier release');
-    else if (outcome === 'busy' && this.hasEffects && !mustStayIsolated) await this.#unlock('deadlock');
+    if (outcome === 'busy' && isLate && !mustStayIsolated) await this.#unlock('deadlock');
     else if (outcome !== 'granted') throw errorOf(outcome);
   }
 
@@ -263,11 +282,12 @@ export class LockClient<Channel extends LockChannel> {
       // Mostly nobody else wants the locks, and one round trip gets them all.
       const isFirst = this.#attempts === 0 && this.#open.size === 0 && this.#missing().length > 1;
       const outcome = await (isFirst ? this.#takeAtOnce(0) : this.#takeInOrder());
-      if (outcome === 'granted' || outcome === 'unsupported') return outcome;
+      if (outcome === 'granted') return outcome;
       this.#attempts++;
       const isDown = outcome instanceof Failure && ++this.#failures >= FAILURES_MAX;
       const graceMs = outcome === 'busy' ? (QUEUE_TIMEOUTS - 1) * timeoutMs : 0;
       if (isDown || now() > (this.#deadline as number) + graceMs) return outcome;
+      assert(this.#phase === 'early', 'only a unit that has not written releases its locks to take them again');
       const hasRead = this.#steps !== 0;
       this.release();
       if (outcome !== 'busy') await this.#sleep(Math.min(RETRY_MS * this.#attempts, periodMs / 2));
@@ -308,7 +328,7 @@ export class LockClient<Channel extends LockChannel> {
 
   async #takeAtOnce(waitMs: number): Promise<LockOutcome> {
     const outcomes = await Promise.all(this.#missing().map(([group, locks]) => this.#take(group, locks, waitMs)));
-    const refusals = outcomes.filter((outcome) => outcome !== 'granted');
+    const refusals = outcomes.filter((outcome) => outcome !== 'granted' && outcome !== 'skipped');
     return refusals.find((outcome) => outcome !== 'busy') ?? refusals[0] ?? 'granted';
   }
 
@@ -318,13 +338,14 @@ export class LockClient<Channel extends LockChannel> {
     const patienceMs = Math.min(PATIENCE_MS * 2 ** this.#attempts, periodMs);
     for (const [group, locks] of this.#missing()) {
       const outcome = await this.#take(group, locks, this.#held.size === 0 ? timeoutMs : patienceMs);
-      if (outcome !== 'granted') return outcome;
+      if (outcome !== 'granted' && outcome !== 'skipped') return outcome;
       this.#hasAdvanced = true;
     }
     return 'granted';
   }
 
-  async #take(group: GroupId, locks: readonly LockId[], waitMs: number): Promise<LockOutcome> {
+  /** - skipped: the unit goes on without these locks, and no longer wants them. */
+  async #take(group: GroupId, locks: readonly LockId[], waitMs: number): Promise<LockOutcome | 'skipped'> {
     const { open: connect, setTimer, periodMs, timeoutMs, now } = this.#ports;
     const open = this.#open.get(group) ?? { channel: connect(group), sentAt: 0, hasLocks: false, isInDoubt: false };
     this.#open.set(group, open);
@@ -343,7 +364,7 @@ export class LockClient<Channel extends LockChannel> {
     // The escalation lock only prevents deadlocks, so a unit does without it if its group is down.
     this.wanted.delete(ESCALATION_LOCK);
     this.#hasSkippedEscalation = true;
-    return 'granted';
+    return 'skipped';
   }
 }
 

@@ -2,8 +2,10 @@
  * Gives away the bins of a node that stops with the only copy of their keys in its memory. Each move sends the hottest keys
  * first, and forgets those for which there is no time or no room. If it fails, the others take the bins as after a crash.
  */
+
 import { setTimeout as after } from 'node:timers/promises';
 import { monotonic } from '../../../base/system/clocks.js';
+import { within } from '../../../base/system/within.js';
 import { partingMove, roomOf } from '../plan/drain.js';
 import { type GroupView, isOrphan, upGroups } from '../plan/view.js';
 import { binsOf, findGroup, type GroupId } from '../protocol/map.js';
@@ -87,7 +89,7 @@ export class HandOver {
 
   /** A silent node must not use up the time. */
   #briefly(work: Promise<unknown>): Promise<unknown> {
-    return Promise.race([work, after(this.#own.links.times.replacedMs, undefined, { ref: false })]);
+    return within(this.#own.links.times.replacedMs, work);
   }
 
   /** The balancer's moves keep their groups busy, and may last longer than this node has. */

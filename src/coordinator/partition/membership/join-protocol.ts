@@ -18,12 +18,14 @@ export interface JoinRequest {
   /** The settings that all nodes must share. */
   readonly clusterName: string;
   readonly databases: number;
-  /** The joining node's `cluster-storage`. Earlier releases know only `disk`. */
-  readonly storage?: string;
-  /** The joining node's `availability-zone`. Earlier releases leave this out. */
-  readonly zone?: string;
-  /** The joining node's `join`. Earlier releases leave this out. */
-  readonly join?: string;
+  /** 0.5.0 leaves this out, and has none when it joins. */
+  readonly leaderlessDatabase?: number;
+  /** The joining node's `cluster-storage`. */
+  readonly storage: string;
+  /** The joining node's `availability-zone`. */
+  readonly zone: string;
+  /** The joining node's `join`. */
+  readonly join: string;
   /** The cluster that it has been in, or ''. */
   readonly cluster: string;
   /** Set if it has a `cluster-secret`. This only catches a mistake early: each peer connection checks for itself. */
@@ -60,7 +62,7 @@ interface Peer {
 
 interface Founded {
   readonly cluster: string;
-  /** See seniority.ts. Earlier releases leave this out. */
+  /** See seniority.ts. */
   readonly foundedAt?: number;
 }
 

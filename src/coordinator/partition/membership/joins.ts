@@ -5,6 +5,7 @@
 import { setTimeout as after } from 'node:timers/promises';
 import { OTHER_SECRET } from '../../../config/cluster-secret.js';
 import { isDiskless } from '../../../config/index.js';
+import { NO_DATABASE } from '../../../config/options/leaderless.js';
 import { hostPortText } from '../../../rings/messages/client-address.js';
 import type { AdminAction, ConsensusStatus } from '../../../rings/messages/consensus.js';
 import { REPLICAS_MAX } from '../../../rings/messages/peer-address.js';
@@ -45,15 +46,18 @@ export class Admission {
   }
 
   #mismatch(request: JoinRequest): JoinReply | undefined {
-    const { clusterName, databases, cluster, storage = 'disk' } = request;
+    const { clusterName, databases, cluster, storage } = request;
     const { current } = this.#parts.config;
     if (clusterName !== current.clusterName) return refuse(`its cluster-name is ${current.clusterName}`);
     if (storage !== current.clusterStorage)
       return refuse(`node ${current.nodeId} has cluster-storage ${current.clusterStorage}`);
     if (databases !== current.databases) return refuse(`it has ${current.databases} databases`);
-    // An earlier release would begin a group without a generation, which counts as dropped.
-    if (request.storage === undefined && this.#own.map?.generation !== undefined)
-      return refuse('its cluster needs a later release');
+    // The node would end when it meets the acceptors in the log, and may be a voter by then.
+    const { leaderlessDatabase: leaderless } = current;
+    if ((request.leaderlessDatabase ?? NO_DATABASE) !== leaderless)
+      return refuse(
+        `it has ${leaderless === NO_DATABASE ? 'no leaderless-database' : `leaderless-database ${leaderless}`}`,
+      );
     const own = this.#own.map?.cluster ?? cluster;
     if (cluster !== '' && cluster !== own) return wait('it is in another cluster than this node was');
     return sharesSecret(current, request) ? undefined : refuse(OTHER_SECRET);

@@ -2,7 +2,7 @@
  * Compares a node's log with what the other groups know of it. A starting node serves nothing until it has asked them:
  * its group may have been forgotten meanwhile, or its directory may be an old copy.
  */
-import { setTimeout as after } from 'node:timers/promises';
+import { within } from '../../../base/system/within.js';
 import type { ConsensusStatus } from '../../../rings/messages/consensus.js';
 import type { ClusterMap } from '../protocol/map.js';
 import { type GroupState, unappliedBins } from '../protocol/state.js';
@@ -85,8 +85,7 @@ export class LogCheck {
     const { replication, log } = this.#parts;
     const own = this.#own;
     const committed = (): number => replication()?.status?.commitIndex ?? 0;
-    const asked = this.#phase === 'due' ? [own.gossip.survey(), after(SURVEY_MS, 0, { ref: false })] : [0];
-    const reported = await Promise.race(asked);
+    const reported = (await within(SURVEY_MS, this.#phase === 'due' ? own.gossip.survey() : 0)) ?? 0;
     const { map } = own;
     if (this.#isBehind || reported > committed()) await replication()?.confirmed();
     if (own.state === undefined || map === undefined || replication()?.isRecovered !== true) return;

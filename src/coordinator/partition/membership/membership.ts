@@ -1,6 +1,5 @@
 /** How nodes come and go, and bins follow them (docs/reference/partitioning.md). partition/plan decides; this folder acts. */
 import { setTimeout as after } from 'node:timers/promises';
-import { ZONES_LEVEL } from '../../../config/commands/levels.js';
 import { fullDatabasesOf } from '../plan/full-databases.js';
 import { coordinatorOf, type View } from '../plan/view.js';
 import { type ClusterMap, type GroupId, liveGroups, nextGeneration } from '../protocol/map.js';
@@ -81,9 +80,7 @@ export class Membership {
   /** The new map reaches the log and the other nodes like any that was heard of. */
   #dropRetired(view: View): void {
     const own = this.#own;
-    const isCalm = view.groups.every(
-      ({ report }) => (report?.level ?? 0) >= ZONES_LEVEL && report?.isExporting === false,
-    );
+    const isCalm = view.groups.every(({ report }) => report?.isExporting === false);
     if (!isCalm || coordinatorOf(view)?.id !== own.state?.id) return;
     const next = nextGeneration(own.map as ClusterMap, own.standing.incarnation?.roster?.heir);
     if (next !== undefined) own.hear(next);

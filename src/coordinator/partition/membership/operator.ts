@@ -2,6 +2,7 @@
 
 import { ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
+import { isAcceptor } from '../../../rings/messages/registers.js';
 import { type DrainMode, drainRefusal } from '../plan/drain.js';
 import { coordinatorOf, isComplete, upGroups } from '../plan/view.js';
 import { binsOf, type ClusterMap, type GroupId, homeOf } from '../protocol/map.js';
@@ -17,6 +18,8 @@ export async function drain(parts: MembershipParts, own: OwnGroup, node: string,
   await own.gossip.askAll();
   const view = currentView(parts, own);
   const group = homeOf(own.map as ClusterMap, node);
+  // Such a node is not drained yet, so an operator who asks again must go on waiting.
+  if (group === undefined && isDraining && isAcceptor(parts.replication()?.status?.paxos, node)) return;
   if (group === undefined) throw new Error(`there is no node ${node}`);
   if (group.id !== own.state?.id) return passOn(own, group.id, ['DRAIN', node, ...(flag === undefined ? [] : [flag])]);
   const refusal = isDraining ? drainRefusal(view, node, flag) : undefined;

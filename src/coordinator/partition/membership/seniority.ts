@@ -15,9 +15,9 @@ export interface Origin {
   readonly cluster: string;
   /** In Unix milliseconds. 0 if an earlier release has founded it. */
   readonly foundedAt: number;
-  /** Always ''. Earlier releases need the field, and take any cluster with the same text for their own. */
+  /** Always ''. Release 0.5.0 needs the field. */
   readonly join: string;
-  /** The node's name, its `cluster-name`, and the addresses that its `join` leads to. Earlier releases leave these out. */
+  /** The node's name, its `cluster-name`, and the addresses that its `join` leads to. A node that is in no cluster has none. */
   readonly name?: string;
   readonly clusterName?: string;
   readonly listed?: readonly string[];

@@ -100,8 +100,7 @@ export function drainRefusal(view: View, name: string, mode?: DrainMode): string
   const isShort = (group: GroupView): boolean => hasData(group) && staying(group).length < view.replicas;
   const home = groups[position] as GroupView;
   if (!groups.some(isShort) && !(isOrphan(home) && hasData(home))) return undefined;
-  if (view.replicas > 1 && !allowsGuests(view))
-    return 'no other node can take its place until all groups answer and have the newest feature level';
+  if (view.replicas > 1 && !allowsGuests(view)) return 'no other node can take its place until all groups answer';
   return isOrphan(home) ? whyNoEvacuation(after) : whyNoGuest(after, home);
 }
 

@@ -21,17 +21,16 @@ export interface Host extends Zoned {
   readonly lacking: number;
 }
 
-/** Whether the cluster may have guests. A node of an earlier release would take a guest for a node of its own. */
+/** Whether the cluster may have guests. The first is placed only with all groups' reports, since release 0.5.0 waits too. */
 export function allowsGuests(view: View): boolean {
   const hasGuests = view.groups.some(({ nodes }) => nodes.some(isGuest));
-  return hasGuests || view.groups.every(({ report }) => report?.knowsGuests === true);
+  return hasGuests || view.groups.every(({ report }) => report !== undefined);
 }
 
 export function hostsOf(view: View): Host[] {
-  const homes = allowsGuests(view) ? upGroups(view).filter(({ report }) => report?.knowsGuests === true) : [];
+  const homes = allowsGuests(view) ? upGroups(view) : [];
   const groupsOf = new Map<string, GroupView[]>();
-  for (const group of view.groups)
-    for (const { name } of group.nodes) groupsOf.set(name, [...(groupsOf.get(name) ?? []), group]);
+  for (const group of view.groups) for (const { name } of group.nodes) groupsOf.getOrInsert(name, []).push(group);
   return homes.flatMap((home) =>
     stayingResidents(home).flatMap(({ name, peerAddress, zone, isWorking }) => {
       const groups = groupsOf.get(name) ?? [];

@@ -54,7 +54,7 @@ export function isCrowded(view: View, group: GroupView): boolean {
 
 /** The groups that want guests, the most urgent first. */
 function wantingGroups(view: View): GroupView[] {
-  const groups = upGroups(view).filter((group) => !isOrphan(group) && group.report?.knowsGuests === true);
+  const groups = upGroups(view).filter((group) => !isOrphan(group));
   const [full, empty] = [groups.filter(hasData), groups.filter((group) => !hasData(group))];
   const isShort = (group: GroupView): boolean => lacking(view, group) > 0;
   const short = full.filter((one) => isShort(one) && (view.isAutomatic || one.nodes.some((node) => node.isLeaving)));

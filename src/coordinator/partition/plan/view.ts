@@ -1,11 +1,11 @@
 /** The map and the leaders' reports in one picture, from which all plans are made. It may be out of date. */
+
 import { majorityOf } from '../../../base/majority.js';
-import { ZONES_LEVEL } from '../../../config/commands/levels.js';
 import { hostAddressOf, isGuest } from '../../../rings/messages/guest-address.js';
+import { DEFAULT_REPLICAS } from '../../../rings/messages/peer-address.js';
 import {
   binsByOwner,
   type ClusterMap,
-  DEFAULT_REPLICAS,
   type Group,
   type GroupId,
   type GroupNode,
@@ -71,12 +71,10 @@ export function viewOf(map: ClusterMap, reportOf: (group: GroupId) => GroupRepor
   const replicas = isOneGroup ? DEFAULT_REPLICAS : map.replicas;
   const isAutomatic = policy.isAutomatic && !isOneGroup;
   const reports = liveGroups(map).map((group) => ({ group, report: reportOf(group.id) }));
-  // All leaders must make the same plan.
-  const knowsZones = reports.every(({ report }) => report === undefined || (report.level ?? 0) >= ZONES_LEVEL);
   const nodesIf = (isAwaited: (zone: string) => boolean): NodeView[][] =>
     reports.map(({ group, report }) =>
       group.nodes.map((node) => {
-        const zone = knowsZones ? zoneOf(map, node) : '';
+        const zone = zoneOf(map, node);
         const limitMs = (isAwaited(zone) ? 0 : policy.replaceAfterMs) || Number.POSITIVE_INFINITY;
         return nodeViewOf(map, group, report, node, zone, limitMs);
       }),

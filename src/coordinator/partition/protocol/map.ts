@@ -8,9 +8,6 @@ import type { ClientAddress } from '../../../rings/messages/client-address.js';
 import { isGuest } from '../../../rings/messages/guest-address.js';
 import { ALL_REPLICAS } from '../../../rings/messages/peer-address.js';
 
-/** The copies of each key in a cluster that is founded without `replicas`. */
-export const DEFAULT_REPLICAS = 3;
-
 const ID_DIGITS = 8;
 const GROUPS_PER_GENERATION = 16;
 

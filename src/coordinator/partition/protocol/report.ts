@@ -27,7 +27,7 @@ export interface BinLoad {
   readonly keys: number;
   /** In memory. */
   readonly bytes: number;
-  /** In the disk cache. Left out if 0, and by earlier releases. */
+  /** In the disk cache. Left out if 0. */
   readonly diskBytes?: number;
   /** Per second, smoothed. */
   readonly requests: number;
@@ -44,8 +44,8 @@ export interface NodeReport {
   readonly silentMs: number;
   /** In log entries. */
   readonly lag: number;
-  /** A voter that answers but stores no entries, as with a full disk. Earlier releases leave this out. */
-  readonly isStalled?: boolean;
+  /** A voter that answers but stores no entries, as with a full disk. */
+  readonly isStalled: boolean;
 }
 
 export interface GroupReport {
@@ -57,16 +57,15 @@ export interface GroupReport {
   readonly isImporting: boolean;
   /** The leader's `maxmemory`; 0 for no limit. */
   readonly maxBytes: number;
-  /** The part of its memory limit that it uses. The bins' bytes lag, and lack the index. Earlier releases leave this out. */
-  readonly fill?: number;
-  /** Whether it evicts to make room. Earlier releases leave this out. */
-  readonly evicts?: boolean;
-  /** Whether its feature level allows guests. Earlier releases leave this out. */
-  readonly knowsGuests?: boolean;
-  /** The group's feature level. Earlier releases leave this out. */
-  readonly level?: number;
-  /** The log's commit index. Earlier releases leave this out. */
-  readonly commit?: number;
+  /** The part of its memory limit that it uses. The bins' bytes lag, and lack the index. */
+  readonly fill: number;
+  /** Whether it evicts to make room. */
+  readonly evicts: boolean;
+  /** These two are for release 0.5.0, which would otherwise plan without guests and zones. */
+  readonly knowsGuests: true;
+  readonly level: number;
+  /** The log's commit index. */
+  readonly commit: number;
   /** The bins that the group owns; none until the leader has measured them. */
   readonly bins: readonly BinLoad[];
   readonly nodes: readonly NodeReport[];

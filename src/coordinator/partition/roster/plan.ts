@@ -1,13 +1,6 @@
 /** Which roster should come next. A wrong plan costs keys, but is never unsafe (incarnation.ts). */
-import {
-  binsOf,
-  type ClusterMap,
-  DEFAULT_REPLICAS,
-  findGroup,
-  type Group,
-  type GroupId,
-  liveGroups,
-} from '../protocol/map.js';
+import { DEFAULT_REPLICAS } from '../../../rings/messages/peer-address.js';
+import { binsOf, type ClusterMap, findGroup, type Group, type GroupId, liveGroups } from '../protocol/map.js';
 import { blockingOf, type Member, quorumOf, type Report, type Roster, stoppedOf } from './roster.js';
 
 /** One member's view. */

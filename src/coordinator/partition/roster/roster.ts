@@ -24,7 +24,7 @@ export interface Roster {
   readonly members: readonly Member[];
   /** The members, and the other nodes that `join` still leads to. A majority of those could begin another cluster. */
   readonly size: number;
-  /** Those of the others that have said that they stop. Earlier releases leave this out, or as it was. */
+  /** Those of the others that have said that they stop. */
   readonly stopped?: readonly Member[] | undefined;
   readonly replicas: number;
   /** The groups that are given up, and the one that takes their bins, or ''. */
@@ -37,7 +37,7 @@ export interface Holdings {
   /** The groups whose logs it has and expects to go on, and those of them that it leads. */
   readonly logs: readonly GroupId[];
   readonly leads: readonly GroupId[];
-  /** All groups whose logs it has. Undefined if it cannot tell at the moment, and from earlier releases. */
+  /** All groups whose logs it has. Undefined if it cannot tell at the moment. */
   readonly copies?: readonly GroupId[] | undefined;
   /** The group in which it is a resident, or ''. */
   readonly home: GroupId;
@@ -66,7 +66,7 @@ export interface Report extends Holdings {
   readonly isFounding: boolean;
   /** The ids of the members that it does not reach. */
   readonly silent: readonly string[];
-  /** The nodes that its `join` leads to, and whether it has been told to stop. Earlier releases leave these out. */
+  /** The nodes that its `join` leads to, and whether it has been told to stop. */
   readonly listed?: number;
   readonly isStopping?: boolean;
   /** The node has been told to stop, and waits until the cluster can spare it. */

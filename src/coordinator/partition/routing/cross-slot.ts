@@ -8,7 +8,6 @@ import type { Client } from '../../../acceptor/clients/client.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
-import { WRITES_LEVEL } from '../../../config/commands/levels.js';
 import { CONN_CLUSTERED } from '../../../engine/layout/connection.js';
 import type { Failure } from '../../../rings/messages/value.js';
 import { CROSS_SLOT } from './refusals.js';
@@ -35,12 +34,11 @@ export class CrossSlot {
   }
 
   /**
-   * The option's value for a plain client, or for a link with the requests of one. Undefined where it does not matter,
-   * and at the feature levels at which every replica runs a script.
+   * The option's value for a plain client, or for a link with the requests of one. Undefined where it does not matter.
    */
   modeOf({ connection, debugMode }: Client): 'refuse' | 'split' | undefined {
-    const { config, acceptor, gate } = this.#server;
-    if (!this.#table.isDivided || gate.level < WRITES_LEVEL || debugMode !== undefined) return undefined;
+    const { config, acceptor } = this.#server;
+    if (!this.#table.isDivided || debugMode !== undefined) return undefined;
     return (acceptor.records.flags(connection) & CONN_CLUSTERED) === 0 ? config.current.clusterCrossSlot : undefined;
   }
 

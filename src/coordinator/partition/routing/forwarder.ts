@@ -40,7 +40,7 @@ export class Forwarder implements Forwarding, BundleHost {
   readonly #table: RouteTable;
   readonly #relays: Relays;
   /** The acceptor's memory. */
-  readonly #memory: Buffer;
+  #memory!: Buffer;
   readonly #longSenders = new Set<Connection>();
   readonly #mayMeetLock: (connection: Connection) => boolean;
 
@@ -55,8 +55,10 @@ export class Forwarder implements Forwarding, BundleHost {
     this.misses = server.misses;
     this.#table = table;
     this.#relays = relays;
-    const { bytes } = server.acceptor.engine;
-    this.#memory = bufferOver(bytes);
+    const { engine } = server.acceptor;
+    engine.follow(() => {
+      this.#memory = bufferOver(engine.bytes);
+    });
   }
 
   prepare(connection: Connection): void {

@@ -2,7 +2,9 @@
  * Forwards memcached's requests. Each frame (engine/layout/memcached.ts) is written as a request again, so the owner
  * parses and checks it like any client's. A no-op follows it, whose reply marks the end of the request's own.
  */
+
 import { continues } from '../../../acceptor/clients/memcached-replies.js';
+import { asBuffer } from '../../../base/system/bytes.js';
 import { type Command, commandById } from '../../../config/commands/table.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../../engine/layout/batch.js';
 import * as M from '../../../engine/layout/memcached.js';
@@ -22,14 +24,12 @@ const END = 'END\r\n';
 const TEXT_MARKER = Buffer.from('mn\r\n');
 const BINARY_MARKER = binaryHead(B.BINARY_NOOP, 0, 0, 0);
 
-const bufferOf = ({ buffer, byteOffset, length }: Uint8Array): Buffer => Buffer.from(buffer, byteOffset, length);
-
 /** A value that was too large is not stored, but a `set` of it removes the old one. */
 export const isRefusal = ({ name }: Command): boolean => name.endsWith('|refused');
 
 /** The request and its no-op. For a refusal, a quiet `delete`. */
 export function encodeMemcached({ name }: Command, args: readonly Uint8Array[]): Uint8Array[] {
-  const [key, options, ...rest] = args.map(bufferOf) as [Buffer, Buffer, ...Buffer[]];
+  const [key, options, ...rest] = args.map(asBuffer) as [Buffer, Buffer, ...Buffer[]];
   const [, family = '', kind = family] = name.split('|');
   if (family === 'binary') return [...binaryRequest(kind, key, options, rest[0]), BINARY_MARKER];
   const line = family === 'meta' ? metaLine(kind, key, options, rest) : textLine(kind, key, options, rest[0]);

@@ -5,10 +5,12 @@
  *
  * Next: the other node's framer. `#read` passes each reply to its `Forwarded`, usually a bundle (bundle.ts).
  */
+
 import type { Socket } from 'node:net';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import { Fifo } from '../../../base/fifo.js';
 import { PlainSocket } from '../../../base/socket/plain-socket.js';
+import { toLatin1 } from '../../../base/system/bytes.js';
 import { abort } from '../links/dial.js';
 import type { Wait } from '../links/silence.js';
 import type { Forwarded } from './forwarded.js';
@@ -281,8 +283,7 @@ function writeRequests(socket: Socket, plain: PlainSocket | undefined, queue: re
   };
   const add = (part: Uint8Array | string): void => {
     if (typeof part === 'string') text += part;
-    else if (part.length < JOINED_MAX)
-      text += Buffer.from(part.buffer, part.byteOffset, part.length).toString('latin1');
+    else if (part.length < JOINED_MAX) text += toLatin1(part);
     else {
       flush();
       socket.write(part);

@@ -152,11 +152,7 @@ export class Relays {
     const relay = spare.get(key)?.pop()?.relay ?? this.#open(group, { settings, needsLeader });
     const end = (): void => {
       if (!relay.isReusable || this.#destination(group).spare !== spare) relay.retire();
-      else
-        spare
-          .set(key, spare.get(key) ?? [])
-          .get(key)
-          ?.push({ relay, since: this.#options.elapsed() });
+      else spare.getOrInsert(key, []).push({ relay, since: this.#options.elapsed() });
     };
     return { relay, end };
   }

@@ -291,10 +291,10 @@ export class SingleForwarder {
     if (!client.mayBlock || client.isGone || (connection.ended && connection.socket.inProcess !== true))
       blocked.end(client, 'timeout');
     connection.watch(true);
-    connection.command.setAsleep(true);
+    connection.setAsleep(true);
     connection.onAnswered?.();
     const reply = await sent;
-    connection.command.setAsleep(false);
+    connection.setAsleep(false);
     connection.watch(false);
     blocked.remove(client);
     return ended === 'error' && (begins(reply, '*-1') || begins(reply, '_')) ? UNBLOCKED : reply;

@@ -32,8 +32,7 @@ export function* divide<Group>(
   const shares = new Map<Group, Share<Group>>();
   for (let at = 0, position = 0; at < keysEnd; position++) {
     const owner = ownerOf(args.at(at) as Uint8Array);
-    const share = shares.get(owner) ?? { group: owner, args: [], positions: [] };
-    shares.set(owner, share);
+    const share = shares.getOrInsertComputed(owner, () => ({ group: owner, args: [], positions: [] }));
     share.positions.push(position);
     for (const end = at + step; at < end; at++) share.args.push(args.at(at) as Uint8Array);
     if (position % KEYS_PER_STEP === KEYS_PER_STEP - 1) yield;

@@ -26,6 +26,7 @@ import {
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { toLatin1 } from '../../../base/system/bytes.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import type { LoggedUnitParts } from '../logged/logged-units.js';
@@ -41,9 +42,9 @@ type Parts = DebugParts & SchedulingParts & ClientParts & ClusterParts & ScriptP
 export const RUN_COMMANDS: readonly string[] = ['eval', 'eval_ro', 'evalsha', 'evalsha_ro', 'fcall', 'fcall_ro'];
 const ARGS_PER_STEP = 64;
 
-export function byteString({ buffer, byteOffset, length }: Uint8Array): string {
-  if (length > constants.MAX_STRING_LENGTH) throw new Failure('ERR argument is too long for a script');
-  return Buffer.from(buffer, byteOffset, length).toString('latin1');
+export function byteString(bytes: Uint8Array): string {
+  if (bytes.length > constants.MAX_STRING_LENGTH) throw new Failure('ERR argument is too long for a script');
+  return toLatin1(bytes);
 }
 
 /** The arguments of a script, with one byte per character. Throws a Failure if one is too long for that. */

@@ -14,6 +14,7 @@ import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import { isRefusal } from '../../../acceptor/stats/command-stats.js';
 import type { StatsParts } from '../../../acceptor/stats/parts.js';
 import type { ReplySlot } from '../../../acceptor/turn/unit-replies.js';
+import { asBuffer, fromLatin1 } from '../../../base/system/bytes.js';
 import { spelledNames } from '../../../config/commands/spelling.js';
 import type { Command } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
@@ -108,11 +109,7 @@ export class QuickRequest implements ScriptRequest {
     for (const word of this.run.args) argumentBytes += word.length;
     if (!isLow(commandlogRequestLargerThan, argumentBytes) && (largeReply < 0 || reply.length < largeReply)) return;
     const request = { server: this.#server, command: this.#command, client: this.client, args: this.#args() };
-    const encoded = new Pieces([
-      typeof reply === 'string'
-        ? Buffer.from(reply, 'latin1')
-        : Buffer.from(reply.buffer, reply.byteOffset, reply.length),
-    ]);
+    const encoded = new Pieces([typeof reply === 'string' ? fromLatin1(reply) : asBuffer(reply)]);
     noteSizes(request, encoded, micros, () => ({ words: [...this.#names(), ...request.args] }));
   }
 
@@ -123,7 +120,7 @@ export class QuickRequest implements ScriptRequest {
   }
 
   #args(): Buffer[] {
-    return argumentsOf(this.#command, this.run).map((word) => Buffer.from(word, 'latin1'));
+    return argumentsOf(this.#command, this.run).map(fromLatin1);
   }
 }
 

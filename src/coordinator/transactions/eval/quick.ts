@@ -59,8 +59,8 @@ export class QuickScripts {
     const { engine } = server.acceptor;
     this.#server = server;
     this.#frames = new ScriptFrames(engine);
-    this.#digests = new RecentScripts(engine.words);
-    this.#sources = new RecentScripts(engine.words);
+    this.#digests = new RecentScripts(engine);
+    this.#sources = new RecentScripts(engine);
     server.scripts.cache.onRemoved = () => {
       this.#digests.clear();
       this.#sources.clear();
@@ -152,7 +152,7 @@ export class QuickScripts {
   #readBurst(inputs: readonly ScriptInput[], last: number, kind: Kind): QuickRequest[] {
     const server = this.#server;
     const frames = this.#frames;
-    const { bytes, words, unsigned } = server.acceptor.engine;
+    const { bytes, words, unsigned } = server.acceptor.engine.low;
     const requests: QuickRequest[] = [];
     if (last === SCRATCH_LIST || !frames.open(SCRATCH_LIST, last)) return requests;
     let run: ScriptRun | undefined;

@@ -5,7 +5,6 @@ import type { Answer, CommandContext, Handlers } from '../../../acceptor/clients
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
-import { UNITS_LEVEL } from '../../../config/commands/levels.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import { inSlices } from '../../request/in-slices.js';
 import { arrayOf } from '../../request/long-reply.js';
@@ -43,7 +42,7 @@ async function check({ server, client }: CommandContext<Parts>, code: Code): Pro
 /** Makes a change of the cache, or proposes the command so that every node makes it. */
 function commit(context: CommandContext<Parts>, change: () => Answer): Answer | Promise<Answer> {
   const { server, isLogged } = context;
-  const log = isLogged || server.gate.level < UNITS_LEVEL ? undefined : server.replication();
+  const log = isLogged ? undefined : server.replication();
   return log === undefined ? change() : log.change(context);
 }
 

@@ -14,17 +14,19 @@ export class ScriptFrames {
   /** The keys and the other arguments of the frame that was read last. */
   keys = NONE;
   args = NONE;
-  readonly #bytes: Buffer;
-  readonly #words: Int32Array;
+  readonly #engine: Engine;
+  #bytes!: Buffer;
   /** The memory from `#textStart` on. */
   #text = '';
   #textStart = 0;
   /** The address of the next argument. */
   #at = 0;
 
-  constructor({ bytes, words }: Engine) {
-    this.#bytes = bufferOver(bytes);
-    this.#words = words;
+  constructor(engine: Engine) {
+    this.#engine = engine;
+    engine.follow(() => {
+      this.#bytes = bufferOver(engine.bytes);
+    });
   }
 
   endOf(frame: number): number {
@@ -68,7 +70,7 @@ export class ScriptFrames {
   }
 
   #word(at: number): number {
-    return this.#words[at >>> 2] as number;
+    return this.#engine.wordAt(at);
   }
 
   #afterName(frame: number): number {
@@ -80,9 +82,10 @@ export class ScriptFrames {
     const length = this.#word(at);
     if (length < 1 || length > 4) return -1;
     this.#at = at + 8;
+    const digits = this.#word(at + 4);
     let count = 0;
     for (let i = 0; i < length; i++) {
-      const digit = (this.#bytes[at + 4 + i] as number) - 0x30;
+      const digit = ((digits >>> (8 * i)) & 0xff) - 0x30;
       if (digit < 0 || digit > 9 || (i !== 0 && count === 0)) return -1;
       count = 10 * count + digit;
     }

@@ -50,7 +50,6 @@ const WARNINGS: Readonly<Record<Cause, readonly [why: string, action: string]>> 
   'all keys': ['it calls a command on all keys, such as SCAN, DBSIZE or FLUSHDB', 'none, if it only clears a cache'],
   batch: ['it only sets or deletes many keys, like an MSET', 'none, if it only fills a cache'],
   expiry: ['a key may have expired between its steps', 'set the expiry after the last write to the key'],
-  'earlier release': ['a group is led by an earlier release', 'finish the upgrade'],
 };
 
 export class SplitUnit {

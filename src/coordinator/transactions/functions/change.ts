@@ -7,7 +7,7 @@ import type { Answer, CommandContext, Handlers } from '../../../acceptor/clients
 import type { Environment } from '../../../acceptor/environment.js';
 import { OOM } from '../../../acceptor/scheduling/gate.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
-import { levelRefusal, SERVER_GLOBAL_LEVEL, UNITS_LEVEL } from '../../../config/commands/levels.js';
+import { toLatin1 } from '../../../base/system/bytes.js';
 import { textOfBytes } from '../../../config/index.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import { limitOptions, wrongArguments } from '../../request/arguments.js';
@@ -21,11 +21,6 @@ import type { FunctionParts } from './libraries.js';
 type Parts = Environment & SchedulingParts & ScriptParts & ClusterParts & FunctionParts;
 type Context = CommandContext<Parts>;
 
-/** Unlike `context.words`, this does not decode the library too. */
-function textOf({ buffer, byteOffset, byteLength }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, byteLength).toString('latin1');
-}
-
 /** Makes a change, or proposes the command if the log has to make it. */
 function commit(context: Context, change: () => Answer): Answer | Promise<Answer> {
   const { replication, libraries } = context.server;
@@ -37,11 +32,9 @@ function commit(context: Context, change: () => Answer): Answer | Promise<Answer
 }
 
 /** Throws a Failure unless a client may add this much code now. */
-function admit({ server, command, isLogged }: Context, { length }: Uint8Array): void {
+function admit({ server, isLogged }: Context, { length }: Uint8Array): void {
   if (isLogged) return;
-  const { gate, scripts } = server;
-  if (gate.level < UNITS_LEVEL) throw new Failure(levelRefusal(`'${command.name}'`, UNITS_LEVEL, gate.level));
-  if (scripts.exceedsMemory()) throw new Failure(OOM);
+  if (server.scripts.exceedsMemory()) throw new Failure(OOM);
   if (length > SOURCE_BYTES_MAX) throw new Failure(`ERR ${TOO_MUCH_SOURCE}`);
 }
 
@@ -51,12 +44,12 @@ async function inspectAndCommit(
   input: Inspected,
   add: (found: readonly Library[]) => Answer,
 ): Promise<Answer> {
-  const { libraries, log, elapsed, gate } = context.server;
+  const { libraries, log, elapsed } = context.server;
   const began = elapsed();
   const write = (level: number, text: string): void => logScriptLine(log, 'library', level, text);
   const found = await (context.isLogged
     ? libraries.inspect(input)
-    : libraries.queue.run(() => libraries.inspect(input, write, gate.level >= SERVER_GLOBAL_LEVEL)));
+    : libraries.queue.run(() => libraries.inspect(input, write)));
   context.waited = elapsed() - began;
   return found instanceof Failure ? found : commit(context, () => add(found));
 }
@@ -67,14 +60,14 @@ function load(context: Context): Answer | Promise<Answer> {
   const code = args.at(-1) as Uint8Array;
   admit(context, code);
   limitOptions(args);
-  const unknown = args.slice(0, -1).find((option) => !/^replace$/i.test(textOf(option)));
+  const unknown = args.slice(0, -1).find((option) => !/^replace$/i.test(toLatin1(option)));
   if (unknown !== undefined) return new Failure(`ERR Unknown option given: ${textOfBytes(unknown)}`);
   const add = (found: readonly Library[]): Answer => {
     const { name } = found[0] as Library;
     if (args.length === 1 && libraries.has(name)) return new Failure(`ERR Library '${name}' already exists`);
     return libraries.add(found, 'replace') ?? name;
   };
-  const source = textOf(code);
+  const source = toLatin1(code);
   // Applications load their library at each start.
   const same = libraries.all.find((library) => library.code.source === source);
   return same === undefined ? inspectAndCommit(context, [source], add) : commit(context, () => add([same]));
@@ -85,20 +78,15 @@ function restore(context: Context): Answer | Promise<Answer> {
   const [payload, option] = args as [Uint8Array, Uint8Array?];
   admit(context, payload);
   if (args.length > 2) return wrongArguments(context);
-  const policy = option === undefined ? 'append' : textOf(option).toLowerCase();
+  const policy = option === undefined ? 'append' : toLatin1(option).toLowerCase();
   if (policy !== 'append' && policy !== 'replace' && policy !== 'flush')
     return new Failure('ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.');
   return inspectAndCommit(context, payload, (found) => server.libraries.add(found, policy) ?? OK);
 }
 
-/** Below their feature level there are no libraries, and older nodes could not apply the entry. */
-function commitRemoval(context: Context, change: () => Answer): Answer | Promise<Answer> {
-  return context.server.gate.level < UNITS_LEVEL ? change() : commit(context, change);
-}
-
 function remove(context: Context): Answer | Promise<Answer> {
   const { server, words } = context;
-  return commitRemoval(context, () =>
+  return commit(context, () =>
     server.libraries.delete(words[0] as string) ? OK : new Failure('ERR Library not found'),
   );
 }
@@ -107,7 +95,7 @@ function flush(context: Context): Answer | Promise<Answer> {
   const { server, words } = context;
   if (words.length > 1) return wrongArguments(context);
   if (!/^a?sync$/i.test(words[0] ?? 'sync')) return new Failure('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
-  return commitRemoval(context, () => {
+  return commit(context, () => {
     server.libraries.clear();
     return OK;
   });

@@ -15,20 +15,19 @@ export type Inspection = { readonly libraries: readonly Library[] } | { readonly
 /** Receives what a library passes to `redis.log` while it loads. */
 export type LogLine = (level: number, text: string) => void;
 
-/** `hasServer`: the libraries may use the global `server`. */
-export function inspect(input: Inspected, log: LogLine, hasServer = true): Inspection {
+export function inspect(input: Inspected, log: LogLine): Inspection {
   try {
     const sources = ArrayBuffer.isView(input) ? readPayload(input) : input;
-    return { libraries: sources.map((source) => libraryOf(source, log, hasServer)) };
+    return { libraries: sources.map((source) => libraryOf(source, log)) };
   } catch (error) {
     if (error instanceof LibraryError) return { error: error.message };
     throw error;
   }
 }
 
-function libraryOf(source: string, log: LogLine, hasServer: boolean): Library {
+function libraryOf(source: string, log: LogLine): Library {
   const name = nameOf(source);
-  const registered = loadLibrary(compileLibrary(source), { log }, hasServer);
+  const registered = loadLibrary(compileLibrary(source), { log });
   const functions = [...registered.values()].map(({ callback, ...info }) => info);
   if (functions.length === 0) throw new LibraryError('No functions registered');
   return { name, code: { source, sha: sha1Of(source) }, functions };

@@ -4,12 +4,13 @@
  */
 import { Worker } from 'node:worker_threads';
 import { ENDS_IDLE_THREADS } from '../../../base/system/runtime.js';
+import { checkRoomFor, THREAD_LIMITS } from '../../../base/system/thread-limits.js';
 import type { Inspected } from './inspect.js';
 import type { Report } from './worker.js';
 
 const IDLE_MS = 5000;
 /** Enough for the deepest recursion that Lua permits. */
-const LIMITS = { stackSizeMb: 512 };
+const LIMITS = { ...THREAD_LIMITS, stackSizeMb: 512 };
 
 interface Waiter {
   readonly resolve: (report: Report) => void;
@@ -22,18 +23,19 @@ export class Inspector {
   #idle: NodeJS.Timeout | undefined;
 
   /** Rejects only if the thread fails. */
-  inspect(input: Inspected, hasServer: boolean): Promise<Report> {
+  inspect(input: Inspected): Promise<Report> {
     clearTimeout(this.#idle);
     return new Promise((resolve, reject) => {
       this.#worker ??= this.#start();
       this.#worker.ref();
       // A view would be cloned with its whole buffer.
-      this.#worker.postMessage([ArrayBuffer.isView(input) ? new Uint8Array(input) : input, hasServer]);
+      this.#worker.postMessage(ArrayBuffer.isView(input) ? new Uint8Array(input) : input);
       this.#waiters.push({ resolve, reject });
     });
   }
 
   #start(): Worker {
+    checkRoomFor(LIMITS);
     const worker = new Worker(new URL('./worker.js', import.meta.url), { resourceLimits: LIMITS });
     worker.on('message', (report: Report) => {
       this.#waiters.shift()?.resolve(report);

@@ -62,9 +62,9 @@ export class Libraries {
     return this.#functions.get(name) ?? this.#functions.get(name.toLowerCase());
   }
 
-  /** Turns sources into libraries without adding them. `hasServer`: they may use the global `server`. */
-  async inspect(input: Inspected, log?: LogLine, hasServer = true): Promise<readonly Library[] | Failure> {
-    const report = await this.#inspector.inspect(input, hasServer);
+  /** Turns sources into libraries without adding them. */
+  async inspect(input: Inspected, log?: LogLine): Promise<readonly Library[] | Failure> {
+    const report = await this.#inspector.inspect(input);
     for (const line of report.lines) log?.(...line);
     return 'error' in report ? new Failure(`ERR ${Buffer.from(report.error, 'latin1')}`) : report.libraries;
   }

@@ -6,6 +6,8 @@ import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import { matchesGlob } from '../../../base/glob.js';
+import { sumOf } from '../../../base/sum.js';
+import { fromLatin1 } from '../../../base/system/bytes.js';
 import { Failure, SetOf, Status, type Value } from '../../../rings/messages/value.js';
 import { inSlices } from '../../request/in-slices.js';
 import { LongArray } from '../../request/long-reply.js';
@@ -22,10 +24,6 @@ type Parts = RequestParts & SchedulingParts & ClusterParts & FunctionParts & Uni
 
 function mapOf(fields: Readonly<Record<string, Value>>): Value {
   return new Map(Object.entries(fields));
-}
-
-function bytesOf(text: string): Buffer {
-  return Buffer.from(text, 'latin1');
 }
 
 function* list(context: CommandContext<Parts>): Steps<Answer> {
@@ -49,25 +47,29 @@ function* list(context: CommandContext<Parts>): Steps<Answer> {
 
 function describeLibrary({ name, functions, code }: Library, withCode: boolean): Value {
   const fields = { library_name: name, engine: 'LUA', functions: functions.map(describeFunction) };
-  return mapOf(withCode ? { ...fields, library_code: bytesOf(code.source) } : fields);
+  return mapOf(withCode ? { ...fields, library_code: fromLatin1(code.source) } : fields);
 }
 
 function describeFunction({ name, description, flags }: FunctionInfo): Value {
   const names = [...FLAGS_BY_NAME].filter(([, bit]) => (flags & bit) !== 0).map(([flag]) => new Status(flag));
-  return mapOf({ name, description: description === undefined ? null : bytesOf(description), flags: new SetOf(names) });
+  return mapOf({
+    name,
+    description: description === undefined ? null : fromLatin1(description),
+    flags: new SetOf(names),
+  });
 }
 
 function* dump({ server }: CommandContext<Parts>): Steps<Answer> {
   const chunks = yield* writePayload(server.libraries.sources);
-  const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
-  return new Pieces([bytesOf(`$${bytes}\r\n`), ...chunks, bytesOf('\r\n')]);
+  const bytes = sumOf(chunks, ({ length }) => length);
+  return new Pieces([fromLatin1(`$${bytes}\r\n`), ...chunks, fromLatin1('\r\n')]);
 }
 
 function describeCall({ task, since }: LongScript): Value {
   const { functionName: name = '', keys, args } = task.run;
   const command = task.client?.lastLocal?.name === 'fcall_ro' ? 'fcall_ro' : 'fcall';
   const words = [command, name, `${keys.length}`, ...keys, ...args];
-  return mapOf({ name, command: words.map(bytesOf), duration_ms: Math.floor(performance.now() - since) });
+  return mapOf({ name, command: words.map(fromLatin1), duration_ms: Math.floor(performance.now() - since) });
 }
 
 function stats({ server }: CommandContext<Parts>): Answer {

@@ -8,10 +8,10 @@ export type Report = Inspection & { readonly lines: readonly (readonly [level: n
 const LINES_MAX = 100;
 const LINE_BYTES = 1024;
 
-parentPort?.on('message', ([input, hasServer]: [Inspected, boolean]) => {
+parentPort?.on('message', (input: Inspected) => {
   const lines: [number, string][] = [];
   const log: LogLine = (level, text) => {
     if (lines.length < LINES_MAX) lines.push([level, text.slice(0, LINE_BYTES)]);
   };
-  parentPort?.postMessage({ ...inspect(input, log, hasServer), lines } satisfies Report);
+  parentPort?.postMessage({ ...inspect(input, log), lines } satisfies Report);
 });

@@ -4,7 +4,6 @@ import type { Admission, Admitted } from '../../../acceptor/replication/memory/a
 import { type Growth, mayGrow } from '../../../acceptor/replication/memory/estimate.js';
 import { type Gate, OOM } from '../../../acceptor/scheduling/gate.js';
 import { andThen, type Work } from '../../../acceptor/scheduling/work.js';
-import { BOUNDS_LEVEL } from '../../../config/commands/levels.js';
 import { FRAME_BOUND } from '../../../engine/layout/batch.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { TransactionPart } from '../scripts/transaction-parts.js';
@@ -50,7 +49,7 @@ export function admitTransaction(
     if (exposure + boundedFrames.length === 0 || parts.some((part) => 'run' in part)) return { bytes, parts };
     const tolerance = admission.takeTolerance(exposure + boundedFrames.length, bytes);
     for (const { frame, bound } of boundedFrames) frame[FRAME_BOUND] = admission.boundCode(bound + tolerance);
-    const checks = exposure === 0 || gate.level < BOUNDS_LEVEL ? [] : sourceChecks(sources, tolerance);
+    const checks = exposure === 0 ? [] : sourceChecks(sources, tolerance);
     return { bytes, parts: [...checks, ...parts] };
   };
   return andThen(admitted, conclude);

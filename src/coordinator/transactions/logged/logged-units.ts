@@ -105,6 +105,13 @@ export class LoggedUnits {
     );
   }
 
+  /** Drops what a huge unit has left behind, unless any unit is under way. */
+  trim(): void {
+    if (!this.isIdle) return;
+    this.#dryRuns.recorder.recording.reset();
+    this.leader.recorder.recording.reset();
+  }
+
   /** Calls `done` when the entries have been applied. The shards must have run all earlier ones. */
   async apply(next: UnitsNext, done: () => void): Promise<void> {
     this.#endBusy();

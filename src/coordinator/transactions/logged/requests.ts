@@ -3,10 +3,10 @@
  *
  *   'read'       A script that is not known to write runs on this node, without an entry. At its first write it is
  *                aborted, and takes the next way.
- *   'entry'      The unit is proposed as it is (unit-proposer.ts). The leader replaces its scripts by their results,
- *                and below feature level 8 every node runs them. With watches, a guard goes first (guards.ts).
+ *   'entry'      The unit is proposed as it is (unit-proposer.ts). The leader replaces its scripts by their results.
+ *                With watches, a guard goes first (guards.ts).
  *   'dry run'    The unit runs here and is rolled back, and its write commands are logged (dry-runs/queue.ts). For
- *                a single node that commits on its acceptor, and at feature level 8 for units with scripts.
+ *                a single node that commits on its acceptor.
  *
  * Next: scripts/executor.ts for a read, otherwise the file named above.
  * A committed entry comes back through logged-units.ts to unit-applier.ts, which settles the unit.
@@ -18,7 +18,6 @@ import type { Client } from '../../../acceptor/clients/client.js';
 import type { Watcher } from '../../../acceptor/clients/watcher.js';
 import type { Replication } from '../../../acceptor/replication/replication.js';
 import { debugAssert } from '../../../base/assert.js';
-import { levelRefusal, UNITS_LEVEL, WRITES_LEVEL } from '../../../config/commands/levels.js';
 import { type Command, commandByName } from '../../../config/commands/table.js';
 import { errorForRead } from '../../../rings/messages/log-entry.js';
 import { Failure } from '../../../rings/messages/value.js';
@@ -76,7 +75,7 @@ export class Requests {
 
   /** The way of a unit with a script that writes. */
   get #writingWay(): Way {
-    return this.#server.gate.level >= WRITES_LEVEL && !this.#log.lane.isPipelined ? 'dry run' : 'entry';
+    return this.commitsAlone ? 'dry run' : 'entry';
   }
 
   /**
@@ -84,7 +83,7 @@ export class Requests {
    * round.
    */
   get commitsAlone(): boolean {
-    return this.#writingWay === 'dry run' && this.#log.lane.end.tail !== undefined;
+    return !this.#log.lane.isPipelined;
   }
 
   /** Like `ScriptExecutor.runBurst`, if `commitsAlone`. */
@@ -166,7 +165,7 @@ export class Requests {
     const mayNeedLog = isNew || hasWritten;
     const done = (outcome: ScriptOutcome, micros: number): void => {
       if (outcome === WANTS_WRITE) {
-        if (gate.level >= UNITS_LEVEL) this.#writers.note(run, true);
+        this.#writers.note(run, true);
         this.#logScript(request, arrival, place);
         return;
       }
@@ -215,8 +214,7 @@ export class Requests {
       );
     };
     if (this.#log.lane.isPipelined) place.weigh(this.#weights.take(run));
-    const refusal = client.isKilled ? KILLED : this.#levelRefusal('a script that writes');
-    if (refusal !== undefined) settle(refusal, 0);
+    if (client.isKilled) settle(KILLED, 0);
     else if (way === 'entry')
       this.#proposer.unit([{ run }], NO_GUARD, { client, isMonitored: run.isMonitored, settle });
     else
@@ -246,11 +244,6 @@ export class Requests {
     return run !== undefined && this.#server.executor.needs.find(run)?.takeLong() === true;
   }
 
-  #levelRefusal(what: string): Failure | undefined {
-    const { level } = this.#server.gate;
-    return level < UNITS_LEVEL ? new Failure(levelRefusal(what, UNITS_LEVEL, level)) : undefined;
-  }
-
   /**
    * Runs a transaction that may write, after the earlier units of its client. Resolves when it has been applied on this
    * node, or is known not to run. Never rejects. After a Failure that begins with UNKNOWNOUTCOME, it may still take
@@ -258,8 +251,7 @@ export class Requests {
    */
   transact(transaction: LoggedTransaction): Promise<Outcome> {
     const { client, parts, watcher, inPlace, isRead = false } = transaction;
-    const refusal = this.#levelRefusal('a transaction that writes');
-    if (refusal !== undefined || watcher?.isWritten === true) return Promise.resolve(refusal ?? WATCH_CHANGED);
+    if (watcher?.isWritten === true) return Promise.resolve(WATCH_CHANGED);
     const script = parts.find((part) => 'run' in part)?.run;
     // A single node commits a dry run's entry at once, so there a plain transaction loses nothing by queueing with the
     // scripts.

@@ -23,8 +23,7 @@ export const OUTGROWN = new Failure(SOURCE_GREW);
 export function sourceChecks(sources: Iterable<Source>, tolerance: number): FramesPart[] {
   const byDatabase = new Map<number, Uint8Array[][]>();
   for (const { database, key, stored } of sources) {
-    const checks = byDatabase.get(database) ?? [];
-    byDatabase.set(database, checks);
+    const checks = byDatabase.getOrInsert(database, []);
     checks.push([key, Buffer.from(String(Math.ceil(stored + tolerance)))]);
   }
   return [...byDatabase].map(([database, checks]) => {

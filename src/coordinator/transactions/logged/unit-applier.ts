@@ -32,7 +32,6 @@ import type { Bodies } from './bodies.js';
 import { answersAt, type CommittedPart, type CommittedScript, runParts, submitWork } from './committed-unit.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
 import type { Guard, Guards } from './guards.js';
-import { ScriptBatch } from './level-4/script-batch.js';
 import { ScriptRoom } from './level-4/script-room.js';
 import { LoneScripts } from './lone-scripts.js';
 import { type Awaited, hasResults, NO_RESULTS, type Outcome, WATCH_CHANGED } from './outcome.js';
@@ -86,7 +85,15 @@ export class UnitApplier {
     this.#server.acceptor.units.expectsMore = true;
     for (const entry of entries) yield* this.#applyEntry(entry, data.subarray(entry.start, entry.end));
     this.#server.acceptor.units.expectsMore = false;
-    if (--this.#unfinished === 0) this.#onFinished?.();
+    this.#finishOne();
+  }
+
+  #finishOne(): void {
+    if (--this.#unfinished !== 0) return;
+    const onFinished = this.#onFinished;
+    // It refers to the entries, which may be huge.
+    this.#onFinished = undefined;
+    onFinished?.();
   }
 
   *#applyEntry(entry: UnitsEntry, data: Uint8Array): Steps<void> {
@@ -108,7 +115,6 @@ export class UnitApplier {
     const awaited = (number: number) => (entry.isOwn ? this.#proposer.take(number) : undefined);
     let parts: CommittedPart[] = [];
     let room = new ScriptRoom(Number.POSITIVE_INFINITY);
-    const scripts = new ScriptBatch(this.#server.executor);
     this.#bodies.age();
     const records = yield* readUnits(data);
     const views = viewsOf(data);
@@ -124,7 +130,6 @@ export class UnitApplier {
           this.#adopt(record[1]);
           break;
         case ROOM:
-          yield* scripts.submit(room);
           room = new ScriptRoom(record[1]);
           break;
         case FRAMES:
@@ -142,8 +147,7 @@ export class UnitApplier {
           break;
         case UNIT: {
           const own = refused(awaited(record[1]), refusal);
-          if (!lone.take(parts, record[2], own))
-            yield* submit(this.#unitOf(parts, record[2], logged, own), scripts, room);
+          if (!lone.take(parts, record[2], own)) this.#submitUnit(parts, record[2], logged, own);
           refusal = undefined;
           parts = [];
           break;
@@ -151,7 +155,6 @@ export class UnitApplier {
         case GUARD: {
           const [, number, id, deadline, keys] = record;
           lone.submit();
-          yield* scripts.submit(room);
           this.#submitGuard({ id, since: logged.timeMs, deadline: Number(deadline), keys }, logged, awaited(number));
           break;
         }
@@ -162,7 +165,6 @@ export class UnitApplier {
       if (!lone.isCollecting || parts.length > 1 || record[0] === BODY) yield;
     }
     lone.submit();
-    yield* scripts.submit(room);
   }
 
   /** EVALSHA then works on every node, and after a restart. */
@@ -185,8 +187,7 @@ export class UnitApplier {
     return run instanceof Failure ? run : { client: undefined, run, logged, limits, ask, room };
   }
 
-  /** Returns a lone script's request, or else a function that submits the unit. */
-  #unitOf(parts: CommittedPart[], guard: string, logged: Logged, awaited?: Awaited): ScriptRequest | (() => void) {
+  #submitUnit(parts: CommittedPart[], guard: string, logged: Logged, awaited?: Awaited): void {
     const server = this.#server;
     const client = awaited?.client.connection.closed === false ? awaited.client : undefined;
     const done = this.#begin(awaited);
@@ -195,22 +196,17 @@ export class UnitApplier {
     const isAlone = all.length === 1 && guard === NO_GUARD && awaited?.inPlace === undefined;
     if (isAlone && only !== undefined && 'run' in only) {
       const { run, limits, ask, room } = only;
-      return {
-        client,
-        run,
-        logged,
-        limits,
-        ask,
-        done: (result, micros) => done([room.charge(result as ScriptResult | Failure)], micros),
-      };
+      const charge: ScriptRequest['done'] = (result, micros) =>
+        done([room.charge(result as ScriptResult | Failure)], micros);
+      server.executor.submit({ client, run, logged, limits, ask, done: charge });
+      return;
     }
-    return () =>
-      submitWork(
-        server,
-        { client, logged },
-        (execution) => runParts(server, execution, all, this.#guards, guard, client, awaited?.inPlace),
-        done,
-      );
+    submitWork(
+      server,
+      { client, logged },
+      (execution) => runParts(server, execution, all, this.#guards, guard, client, awaited?.inPlace),
+      done,
+    );
   }
 
   #submitGuard(guard: Guard, logged: Logged, awaited: Awaited | undefined): void {
@@ -234,15 +230,9 @@ export class UnitApplier {
         this.#onFinished = undefined;
       if (awaited !== undefined) awaited.settle(outcome, micros);
       else for (const result of results) if (Array.isArray(result)) releaseReferences(result);
-      if (--this.#unfinished === 0) this.#onFinished?.();
+      this.#finishOne();
     };
   }
-}
-
-function* submit(unit: ScriptRequest | (() => void), scripts: ScriptBatch, room: ScriptRoom): Steps<void> {
-  if (typeof unit === 'function' || !scripts.takes(unit)) yield* scripts.submit(room);
-  if (typeof unit === 'function') unit();
-  else scripts.add(unit);
 }
 
 /** A unit that the leader has refused runs without parts, which closes its guard, and its client gets the error. */

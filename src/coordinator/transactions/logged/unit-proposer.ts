@@ -9,14 +9,14 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Client } from '../../../acceptor/clients/client.js';
 import type { Replication } from '../../../acceptor/replication/replication.js';
 import { atOnce, type Steps } from '../../../acceptor/scheduling/slices.js';
+import { debugAssert } from '../../../base/assert.js';
 import { Fifo } from '../../../base/fifo.js';
 import { Numbered } from '../../../base/numbered.js';
-import { WRITES_LEVEL } from '../../../config/commands/levels.js';
 import { type Command, commandByName } from '../../../config/commands/table.js';
 import { longestString } from '../../../config/index.js';
 import { UNITS_MAX } from '../../../rings/messages/leader-run.js';
 import { ENTRY_KIND, LOG_SCRIPTS } from '../../../rings/messages/log-entry.js';
-import { BODY, FRAMES, FUNCTION, GUARD, ROOM, SCRIPT, SETTINGS, UNIT } from '../../../rings/messages/unit-records.js';
+import { BODY, FRAMES, FUNCTION, GUARD, SCRIPT, SETTINGS, UNIT } from '../../../rings/messages/unit-records.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { ScriptRun } from '../runner/run.js';
 import type { TransactionPart } from '../scripts/transaction-parts.js';
@@ -25,7 +25,6 @@ import { ENTRY_MAX, type RunOptions, runOptionsOf } from './dry-runs/recorder.js
 import type { Guard } from './guards.js';
 import { mayCallInfo } from './leader/client-info.js';
 import { type Subscribers, subscribersFor } from './leader/subscribers.js';
-import { grantOf } from './level-4/script-room.js';
 import { Linger } from './linger.js';
 import { type Awaited, TOO_LARGE } from './outcome.js';
 import type { Parts } from './parts.js';
@@ -44,9 +43,6 @@ const INFO = commandByName('info') as Command;
 
 /** An entry takes no further unit beyond this size. */
 const ENTRY_BYTES = 128 * 1024;
-/** A script in the log must have limits, because nothing else ends it. */
-const STEPS_DEFAULT = 200_000_000;
-const STORED_DEFAULT = 128 * 1024 ** 2;
 
 /** An entry that is not encoded yet. */
 class UnsentEntry {
@@ -58,8 +54,6 @@ class UnsentEntry {
   lastSha = '';
   subscribers: Subscribers | undefined;
   info: string | undefined;
-  /** The leader runs any scripts of this entry. */
-  readonly isForLeader: boolean;
   /** The entry can be sent at any moment, in one step. */
   readonly isShort: boolean;
   lastNumber = 0;
@@ -67,8 +61,7 @@ class UnsentEntry {
   bytes = 0;
   bodyWeight = 0;
 
-  constructor(isForLeader: boolean, isShort: boolean) {
-    this.isForLeader = isForLeader;
+  constructor(isShort: boolean) {
     this.isShort = isShort;
   }
 
@@ -89,12 +82,6 @@ export class UnitProposer {
   #number = 0;
   /** The `weightOf` the new sources in entries that have not been applied (bodies.ts). */
   #bodyWeight = 0;
-  /**
-   * The bytes that the scripts of the entries in flight may store, and whether the first entry waits for some of them
-   * (level-4/script-room.ts).
-   */
-  #granted = 0;
-  #lacksRoom = false;
   /** A `#send` has been scheduled, and has not ended. */
   #isSending = false;
   /** Some unsent entry is not short. */
@@ -167,15 +154,9 @@ export class UnitProposer {
   }
 
   #add(awaited: Awaited, size: number, write: (entry: UnsentEntry, number: number) => void): void {
-    const { isPipelined } = this.#log.lane;
-    if (
-      this.#open?.isForLeader !== isPipelined ||
-      this.#open.bytes + size > ENTRY_BYTES ||
-      this.#open.units === UNITS_MAX
-    ) {
-      if (!this.#isSending && !this.#lacksRoom) this.#sendSoon();
-      // Below that level, an entry may have to wait for the memory of its scripts.
-      this.#open = new UnsentEntry(isPipelined, size <= ENTRY_BYTES && this.#server.gate.level >= WRITES_LEVEL);
+    if (this.#open === undefined || this.#open.bytes + size > ENTRY_BYTES || this.#open.units === UNITS_MAX) {
+      if (!this.#isSending) this.#sendSoon();
+      this.#open = new UnsentEntry(size <= ENTRY_BYTES);
       this.#unsent.push(this.#open);
       this.#hasLong ||= !this.#open.isShort;
     }
@@ -190,6 +171,7 @@ export class UnitProposer {
   }
 
   #addScript(entry: UnsentEntry, run: ScriptRun, client: Client): void {
+    debugAssert(this.#log.lane.isPipelined, 'a node that commits alone runs its scripts dry');
     const { code, functionName, database, protocol, flags, seed, keys, args } = run;
     const isKnown = entry.bodies.has(code.sha) || (this.#bodies.isYoung(code.sha) && this.#bodyWeight < IN_FLIGHT_MAX);
     if (functionName === undefined && !isKnown) {
@@ -200,21 +182,18 @@ export class UnitProposer {
       entry.bodyWeight += weight;
       this.#bodyWeight += weight;
     }
-    const subscribers = entry.isForLeader ? subscribersFor(this.#server.pubsub, run) : undefined;
+    const subscribers = subscribersFor(this.#server.pubsub, run);
     const hasNewSubscribers = subscribers !== undefined && !isDeepStrictEqual(subscribers, entry.subscribers);
-    const needsInfo = entry.isForLeader && entry.info === undefined && mayCallInfo(run);
+    const needsInfo = entry.info === undefined && mayCallInfo(run);
     if (needsInfo) entry.info = this.#server.scripts.ask(client, INFO, ['everything'], 2);
     if (entry.lastRun === undefined || !haveSameSettings(entry.lastRun, run) || hasNewSubscribers || needsInfo) {
-      entry.add([
-        SETTINGS,
-        entry.isForLeader ? this.#jsonForLeader(run, subscribers, entry.info) : toJson(this.#settingsOf(run)),
-      ]);
+      entry.add([SETTINGS, this.#jsonForLeader(run, subscribers, entry.info)]);
       entry.subscribers = subscribers;
       entry.lastRun = run;
     }
     const tag = functionName === undefined ? SCRIPT : FUNCTION;
     const name = functionName ?? (code.sha === entry.lastSha ? NAMED_BEFORE : code.sha);
-    if (tag === SCRIPT && entry.isForLeader) entry.lastSha = code.sha;
+    if (tag === SCRIPT) entry.lastSha = code.sha;
     entry.add([tag, database, protocol, flags, seed, name, keys, args]);
   }
 
@@ -230,38 +209,7 @@ export class UnitProposer {
     return this.#settings.json;
   }
 
-  #settingsOf({ user, conditions }: ScriptRun): Settings {
-    const { current } = this.#server.config;
-    const limits = { steps: current.scriptMaxSteps || STEPS_DEFAULT, bytes: current.scriptMaxMemory };
-    const logged = { ...conditions, hasLog: true, storeLimit: this.#storeLimit };
-    return { user, conditions: logged, limits, stringMax: longestString(current) };
-  }
-
-  get #storeLimit(): number {
-    return this.#server.config.current.scriptMaxStored || STORED_DEFAULT;
-  }
-
-  /** Sets memory aside for the entry's scripts until its last unit has ended. Returns false if it must wait. */
-  #grantRoom(entry: UnsentEntry): boolean {
-    const bytes = grantOf(this.#log.admission.scriptRoom, this.#granted, this.#storeLimit);
-    if (bytes === undefined) return false;
-    const record = [ROOM, bytes] as const;
-    entry.records.unshift(record);
-    entry.bytes += boundOf(record);
-    this.#granted += bytes;
-    const last = this.#awaited.get(entry.lastNumber) as { awaited: Awaited };
-    const { awaited } = last;
-    const settle: Awaited['settle'] = (outcome, micros) => {
-      this.#granted -= bytes;
-      if (this.#lacksRoom) this.#sendSoon();
-      awaited.settle(outcome, micros);
-    };
-    last.awaited = { ...awaited, settle };
-    return true;
-  }
-
   #sendSoon(): void {
-    this.#lacksRoom = false;
     this.#isSending = true;
     const linger = new Linger(performance.now());
     const endTurn = (): void => {
@@ -282,15 +230,13 @@ export class UnitProposer {
   *#send(): Steps<void> {
     const { lane, evictor } = this.#log;
     this.flush();
-    for (let entry = this.#unsent.first; entry !== undefined; entry = this.#unsent.first) {
+    while (this.#unsent.size !== 0) {
       lane.proposals.publish();
-      this.#lacksRoom = !entry.isForLeader && entry.lastRun !== undefined && !this.#grantRoom(entry);
-      if (this.#lacksRoom) break;
       yield* this.#sendFirst();
       this.flush();
     }
     this.#isSending = false;
-    this.#hasLong = this.#lacksRoom;
+    this.#hasLong = false;
     lane.proposals.publish();
     evictor.check();
   }
@@ -301,7 +247,7 @@ export class UnitProposer {
     if (entry === this.#open) this.#open = undefined;
     if (entry.lastRun === undefined) entry.add(stringMaxRecord(longestString(this.#server.config.current)));
     const data = yield* writeUnits(entry.records, entry.bytes);
-    if (entry.isForLeader && entry.lastRun !== undefined) data[ENTRY_KIND] = LOG_SCRIPTS;
+    if (entry.lastRun !== undefined) data[ENTRY_KIND] = LOG_SCRIPTS;
     this.#unsent.shift();
     lane.proposals.sendUnits(data);
     lane.entries++;

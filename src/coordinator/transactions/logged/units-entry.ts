@@ -2,6 +2,7 @@
 
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import { rememberLast } from '../../../base/remember-last.js';
+import { asBuffer, latin1Write } from '../../../base/system/bytes.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_UNITS } from '../../../rings/messages/log-entry.js';
 import {
   type BODY,
@@ -103,9 +104,6 @@ const SHORT_ENTRY = 16 * 1024;
 const SHORT_FIELDS = 32;
 /** Up to this length, a loop over the characters is faster than a call into Node.js. */
 const LOOPED_MAX = 32;
-
-/** Node.js has this method, but does not declare it. It skips the argument checks of `write`. */
-const latin1Write: (this: Buffer, text: string, at: number, length: number) => number = Buffer.prototype.latin1Write;
 
 const padded = (bytes: number, unit: number): number => (bytes + unit - 1) & -unit;
 
@@ -248,7 +246,7 @@ function copyPiece(data: Buffer, at: number, field: string | Uint8Array, from: n
 
 /** Frames are views of `entry`. */
 export function* readUnits(entry: Uint8Array): Steps<UnitRecord[]> {
-  const cursor = new Cursor(Buffer.from(entry.buffer, entry.byteOffset, entry.length));
+  const cursor = new Cursor(asBuffer(entry));
   const records: UnitRecord[] = [];
   while (cursor.at < entry.length) {
     const tag = cursor.readNumber();

@@ -68,7 +68,7 @@ export function takeBursts(server: TransactionParts, connection: Connection, at:
   while (at < end && client.watcher === undefined) {
     const address = engine.exports.frameBurst(connection.id, at, end, MULTI.id, EXEC.id) >>> 0;
     if (address === 0) break;
-    const next = engine.unsigned[(address + BURST_INPUT_END) >>> 2] as number;
+    const next = engine.wordAt(address + BURST_INPUT_END) >>> 0;
     const burst = new Burst(server, client, address);
     if (!hasLog) server.units.submit(burst);
     else if (!burst.log()) break;
@@ -99,19 +99,19 @@ class Burst implements Unit {
   #hasBegun = false;
 
   constructor(server: TransactionParts, client: Client, address: number) {
-    const { words } = server.acceptor.engine;
+    const { engine } = server.acceptor;
     this.server = server;
     this.client = client;
     this.reply = new ExecReplies(server.ports);
     this.#address = address;
-    this.shards.low = words[(address + BURST_SHARDS) >>> 2] as number;
-    this.shards.high = words[(address + BURST_SHARDS + 4) >>> 2] as number;
+    this.shards.low = engine.wordAt(address + BURST_SHARDS);
+    this.shards.high = engine.wordAt(address + BURST_SHARDS + 4);
   }
 
   run(execution: Execution): Progress | Promise<Progress> {
     const { engine } = this.server.acceptor;
     const start = this.#address + BURST_FRAMES;
-    const end = engine.unsigned[(this.#address + BURST_FRAMES_END) >>> 2] as number;
+    const end = engine.wordAt(this.#address + BURST_FRAMES_END) >>> 0;
     if (!execution.mayRun(engine, start, end) || awaitsFrames(execution, engine, start, end)) return AGAIN;
     this.#hasBegun = this.#byte(BURST_NEEDS_MEMORY) === 0 || hasRoom(this, execution);
     return this.#hasBegun ? runWork(this.#run(execution, start, end)) : DONE;
@@ -125,7 +125,7 @@ class Burst implements Unit {
     const { server, client } = this;
     const { engine, records } = server.acceptor;
     const start = this.#address + BURST_FRAMES;
-    const frames = copyOf(engine.bytes, start, engine.unsigned[(this.#address + BURST_FRAMES_END) >>> 2] as number);
+    const frames = copyOf(engine.bytes, start, engine.wordAt(this.#address + BURST_FRAMES_END) >>> 0);
     const part = {
       database: records.database(client.connection),
       protocol: records.protocol(client.connection),
@@ -187,6 +187,7 @@ class Burst implements Unit {
   }
 
   #byte(offset: number): number {
-    return this.server.acceptor.engine.bytes[this.#address + offset] as number;
+    const at = this.#address + offset;
+    return this.server.acceptor.engine.viewsUpTo(at + 1).bytes[at] as number;
   }
 }

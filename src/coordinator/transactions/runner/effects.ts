@@ -41,10 +41,6 @@ export class Effects {
     this.#isPartial = true;
   }
 
-  noteStateful(): void {
-    this.list.push({ kind: 'stateful' });
-  }
-
   /** Counts a call for the statistics, which need only the code of its error. */
   count(command: number, ran: boolean, text: string | undefined): void {
     const error = text?.slice(0, text.indexOf(' ') + 1);

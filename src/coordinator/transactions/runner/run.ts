@@ -77,8 +77,6 @@ export type Effect =
   | { readonly kind: 'denial'; readonly denial: Denial }
   /** A call such as SCAN has covered only one group of a partitioned cluster. */
   | { readonly kind: 'partial' }
-  /** A function has changed its library's state, which the next call will not see. */
-  | { readonly kind: 'stateful' }
   /** For statistics: `times` calls that no shard has counted. `command` is an id, or 0 if unknown. */
   | {
       readonly kind: 'count';

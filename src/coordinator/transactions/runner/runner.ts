@@ -7,7 +7,7 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import { SERVER_GLOBAL_LEVEL } from '../../../config/commands/levels.js';
+import { FIXED_LIBRARY_LEVEL, SERVER_GLOBAL_LEVEL } from '../../../config/commands/levels.js';
 import {
   beginRun,
   type Chunk,
@@ -39,6 +39,8 @@ import { current, libraryGlobals, SCRIPT_FIELDS } from './redis-table.js';
 import type { CheckAccess, ScriptHost, ScriptResult, ScriptRun } from './run.js';
 
 const STEPS_PER_SECOND = 1e8;
+const CHANGES_LIBRARY =
+  "Attempt to change a variable of the library's top level, which no later call would see: keep state in keys";
 const COMPILED: ScriptResult = { reply: '+OK\r\n', failure: undefined, effects: undefined };
 
 const NEWER_REALM = scriptRealm(true);
@@ -98,6 +100,7 @@ export function runScript(
   const hasServer = run.conditions.level >= SERVER_GLOBAL_LEVEL;
   const realm = realmOf(hasServer);
   beginRun(functionName === undefined ? (debugged?.realm ?? realm) : functionRealms(hasServer).call, supervisor);
+  if (run.conditions.level >= FIXED_LIBRARY_LEVEL) watch.refusal = CHANGES_LIBRARY;
   try {
     return resultOf(callScript(debugged?.main ?? chunk, run, realm), calls);
   } finally {
@@ -131,7 +134,6 @@ function resultOf(results: LuaResults | LuaError, calls: Calls): ScriptResult {
   // First, because the error's `__tostring` may still call commands.
   const raised = results instanceof LuaError ? raisedFailure(results, calls.run) : undefined;
   const { run, session, hasWritten, storedBytes } = calls;
-  if (watch.changed) calls.effects.noteStateful();
   const effects = calls.hasEffects ? calls.effects.list : undefined;
   if (raised !== undefined) {
     const { message, failure } = raised;

@@ -94,12 +94,6 @@ export class EffectQueue {
       case 'partial':
         this.#server.routing.crossSlot.notePartialScript(nameOf(run));
         break;
-      case 'stateful':
-        log.warningOnce('A function has changed a variable of its library, which the next call will not see', {
-          function: nameOf(run),
-          action: 'keep the state in keys, or declare the variable inside the function',
-        });
-        break;
       case 'count':
         this.#count(effect);
     }

@@ -40,6 +40,11 @@ const EXTRA_THREADS = 2;
 const THREADS_MAX = 16;
 const SPLIT_THREADS = 4;
 
+/** The most threads that a single server starts for long scripts. */
+export function scriptThreadsFor(shards: number): number {
+  return Math.min(shards + EXTRA_THREADS, THREADS_MAX);
+}
+
 export class ScriptExecutor implements ExecutorParts {
   readonly server: Environment & RequestParts;
   readonly units: Units;
@@ -61,7 +66,7 @@ export class ScriptExecutor implements ExecutorParts {
     this.server = server;
     this.units = units;
     this.long = new LongScripts(server);
-    this.threads = new ThreadPool(Math.min(ports.length + EXTRA_THREADS, THREADS_MAX), server.log, () => ({
+    this.threads = new ThreadPool(scriptThreadsFor(ports.length), server.log, () => ({
       module,
       acceptor: acceptor.engine.memory,
       memories: ports.map(({ engine }) => engine.memory),
@@ -99,15 +104,6 @@ export class ScriptExecutor implements ExecutorParts {
     const burst = new ScriptBurst(this, requests, keys);
     this.units.submit(burst);
     return burst;
-  }
-
-  /**
-   * Like `runBurst`, for the scripts of one entry of feature levels 4 to 7, which may store `room` bytes together.
-   * Undefined if they would have to wait.
-   */
-  tryLoggedBurst(requests: readonly ScriptRequest[], room: number): BurstOutcome | undefined {
-    const burst = new ScriptBurst(this, requests, undefined, room);
-    return this.units.tryNow(burst) ? burst : undefined;
   }
 
   /**

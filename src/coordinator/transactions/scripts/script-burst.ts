@@ -11,7 +11,7 @@ import { Failure } from '../../../rings/messages/value.js';
 import type { ScriptResult } from '../runner/run.js';
 import { awaitsKeys } from '../scheduler/disk-waits.js';
 import type { Execution } from '../scheduler/execution.js';
-import { DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
+import { DONE, type Progress, type Unit } from '../scheduler/unit.js';
 import type { Inline } from './inline.js';
 import type { ExecutorParts } from './script-unit.js';
 import type { ScriptRequest } from './task.js';
@@ -26,12 +26,10 @@ export class ScriptBurst implements Unit {
    * waiters.
    */
   client: Client | undefined;
-  readonly logged: Logged | undefined;
   readonly shards = new ShardSet();
   readonly #parts: ExecutorParts;
   protected readonly requests: readonly ScriptRequest[];
-  readonly #keys: UpcomingKeys | undefined;
-  readonly #room: number;
+  readonly #keys: UpcomingKeys;
   /**
    * The results of the scripts that have run under the open journal, or have been committed. `#micros` has their times.
    */
@@ -44,20 +42,16 @@ export class ScriptBurst implements Unit {
   /** The script after the answered ones has been aborted, so it should not be tried in a burst again. */
   hasAborted = false;
 
-  /** `room`: the bytes that logged scripts may store together. */
-  constructor(parts: ExecutorParts, requests: readonly ScriptRequest[], keys: UpcomingKeys | undefined, room = 0) {
+  constructor(parts: ExecutorParts, requests: readonly ScriptRequest[], keys: UpcomingKeys) {
     this.#parts = parts;
     this.client = requests[0]?.client;
     this.requests = requests;
     this.#keys = keys;
-    this.#room = room;
-    this.logged = requests[0]?.logged;
-    if (this.logged !== undefined) this.shards.fill(parts.server.ports.length);
   }
 
   run(execution: Execution): Progress {
     const { inline } = this.#parts;
-    this.#keys?.prefetch(execution);
+    this.#keys.prefetch(execution);
     let most = this.requests.length;
     while (inline !== undefined && most !== 0 && !this.#runFirst(most, inline, execution)) {
       this.hasAborted = true;
@@ -73,7 +67,6 @@ export class ScriptBurst implements Unit {
     const { session } = execution;
     const began = performance.now();
     let since = began;
-    let room = this.#room;
     if (this.#results.length !== 0) this.#results = [];
     session.openJournal();
     for (let i = 0; i < most; i++) {
@@ -82,12 +75,6 @@ export class ScriptBurst implements Unit {
       if (i !== 0) session.shareJournal();
       const result = inline.runInJournal(request, execution, scriptMaxMemory);
       if (typeof result === 'string') return false;
-      // This script's own limit did not include the bytes that the burst's earlier scripts have stored.
-      room -= result.storedBytes ?? 0;
-      if (room < 0) {
-        session.rollback();
-        return false;
-      }
       const now = performance.now();
       this.#results.push(result);
       this.#micros[i] = (now - since) * 1000;

@@ -5,7 +5,6 @@ import type { Client } from '../../../acceptor/clients/client.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { Counts } from '../../../acceptor/pubsub/registry.js';
 import { OOM } from '../../../acceptor/scheduling/gate.js';
-import { LEADERLESS_LEVEL, WRITES_LEVEL } from '../../../config/commands/levels.js';
 import type { Command } from '../../../config/commands/table.js';
 import { evictsAnywhere } from '../../../config/index.js';
 import { NO_DATABASE } from '../../../config/options/leaderless.js';
@@ -144,8 +143,8 @@ export class Scripts {
   }
 
   #reachFlag(client: Client, { code, functionName }: Program): number {
-    const { routing, groups, gate } = this.#server;
-    if (!routing.isDivided) return groups.isPartitioned && gate.level >= WRITES_LEVEL ? UNDIVIDED : 0;
+    const { routing, groups } = this.#server;
+    if (!routing.isDivided) return groups.isPartitioned ? UNDIVIDED : 0;
     const mode = routing.crossSlot.modeOf(client);
     if (mode !== 'split') return mode === undefined ? 0 : EXPECTS_ALL;
     return functionName === undefined && this.keepsToDeclaredKeys(code) ? 0 : CONFINED;
@@ -173,8 +172,7 @@ export class Scripts {
   #conditions(database: number): Conditions {
     const { gate, config, replication } = this.#server;
     const hasLog = replication() !== undefined;
-    // Nodes of earlier levels would ignore the leaderless database, and so get another result from the log.
-    const leaderless = hasLog && gate.level < LEADERLESS_LEVEL ? NO_DATABASE : config.current.leaderlessDatabase;
+    const leaderless = config.current.leaderlessDatabase;
     return {
       level: gate.level,
       writeRefusal: gate.writeRefusal,

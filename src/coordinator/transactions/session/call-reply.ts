@@ -8,7 +8,7 @@ import { DIRECT_OUT } from '../../../engine/layout/memory.js';
 import { REPLY_HEADER } from '../../../engine/layout/reply.js';
 import { payloadEnd, readReferences } from '../../../rings/messages/reply-records.js';
 import { copyBetween, copyBytes, copyOf } from '../../../shards/wasm/copy.js';
-import type { Engine } from '../../../shards/wasm/engine.js';
+import type { Engine, Views } from '../../../shards/wasm/engine.js';
 import type { PinnedBytes, Reply, ReplySink, Steps } from './contract.js';
 import { COPY_STEP } from './write-frame.js';
 
@@ -43,18 +43,18 @@ export class CallReply {
   addRecord(shard: number, continues = false): void {
     const engine = this.#engines[shard] as Engine;
     const end = payloadEnd(engine, DIRECT_OUT);
-    if (end !== PAYLOAD && engine.bytes[PAYLOAD] === MINUS && (!continues || isOutOfMemory(engine))) this.fail('');
+    if (end !== PAYLOAD && engine.low.bytes[PAYLOAD] === MINUS && (!continues || isOutOfMemory(engine))) this.fail('');
     let done = PAYLOAD;
     for (const { at, address, length, blob } of readReferences({ engine, epoch: 0 }, DIRECT_OUT)) {
-      this.#copy(engine, done, PAYLOAD + at);
+      this.#copy(engine.low, done, PAYLOAD + at);
       done = PAYLOAD + at;
       this.#closeTail();
       this.#chunks.push({ shard, address, length, blob });
     }
-    this.#copy(engine, done, end);
+    this.#copy(engine.low, done, end);
   }
 
-  #copy(from: Engine, start: number, end: number): void {
+  #copy(from: Views, start: number, end: number): void {
     if (this.#used + end - start > TAIL_SIZE) this.#closeTail();
     if (end - start > TAIL_SIZE) {
       this.#chunks.push(copyOf(from.bytes, start, end));

@@ -1,5 +1,5 @@
 /** The interfaces between a Session (session.ts) and its callers. */
-import type { Engine } from '../../../shards/wasm/engine.js';
+import type { MemoryViews } from '../../../shards/wasm/copy.js';
 
 /** The thread's side of a session. To abort a script, a method throws; the session must then be rolled back. */
 export interface SessionHost {
@@ -45,7 +45,7 @@ export interface PinnedBytes {
 /** Receives the replies of frames, in order. */
 export interface ReplySink {
   /** Whole replies, which it must copy now. */
-  write(from: Engine, start: number, end: number): void;
+  write(from: MemoryViews, start: number, end: number): void;
   /** A part of a reply, which it may keep. */
   append(chunk: Buffer | PinnedBytes): void;
 }

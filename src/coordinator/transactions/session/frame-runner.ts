@@ -22,6 +22,7 @@ import { REPLY_COUNT } from '../../../engine/layout/reply.js';
 import { CALLS_COMPLEX, CALLS_DONE, CALLS_HELD, CALLS_JOB } from '../../../engine/layout/unit.js';
 import { payloadEnd, referenceCount } from '../../../rings/messages/reply-records.js';
 import { copyBetween, type MemoryViews } from '../../../shards/wasm/copy.js';
+import { Engine } from '../../../shards/wasm/engine.js';
 import { runCommand } from './any-command.js';
 import { PAYLOAD } from './call-reply.js';
 import type { Argument, ReplySink, Steps } from './contract.js';
@@ -59,31 +60,33 @@ export class FrameRunner {
   }
 
   #runChunk(source: MemoryViews, start: number, end: number, sink: ReplySink): number {
-    const last = chunkEnd(source, start, end);
+    const frames = rangeViews(source, end);
+    const last = chunkEnd(frames, start, end);
     if (last === start) this.#steps = this.#runDecoded(source, start);
     let at = start;
-    while (at < last && this.#steps === undefined) at = this.#runAlike(source, at, endOfHint(source, at, last), sink);
+    while (at < last && this.#steps === undefined) at = this.#runAlike(source, at, endOfHint(frames, at, last), sink);
     return at;
   }
 
   /** Runs frames that have the same hint. */
   #runAlike(source: MemoryViews, at: number, end: number, sink: ReplySink): number {
     const { unit, reply } = this.#call;
-    const hint = hintOf(source, at);
+    const frames = rangeViews(source, end);
+    const hint = hintOf(frames, at);
     let result = hint === 0 || hint > unit.engines.length ? unit.anyShard() : hint - 1;
     for (let isRouted = 0; result < CALLS_DONE; isRouted = 1) {
       const shard = result;
       const engine = unit.use(shard);
-      copyBetween(engine, DIRECT_IN, source, at, end - at);
+      copyBetween(engine.low, DIRECT_IN, frames, at, end - at);
       result = engine.exports.runCalls(DIRECT_IN, DIRECT_IN + end - at, unit.context, unit.sequence, isRouted);
-      const ran = engine.halves[(DIRECT_OUT + REPLY_COUNT) >> 1] as number;
+      const ran = engine.low.halves[(DIRECT_OUT + REPLY_COUNT) >> 1] as number;
       unit.sequence += ran;
-      for (let i = 0; i < ran; i++) at += frameSize(source, at);
+      for (let i = 0; i < ran; i++) at += frameSize(frames, at);
       if (referenceCount(engine, DIRECT_OUT) !== 0) {
         reply.addRecord(shard);
         reply.moveTo(sink);
       } else if (ran !== 0) {
-        sink.write(engine, PAYLOAD, payloadEnd(engine, DIRECT_OUT));
+        sink.write(engine.low, PAYLOAD, payloadEnd(engine, DIRECT_OUT));
       }
       if (result === CALLS_HELD) unit.host.held(shard);
       if (unit.hasJournal) unit.checkJournal(shard);
@@ -185,4 +188,9 @@ function chunksAt({ view, bytes }: MemoryViews, link: number): Uint8Array[] {
     parts.push(bytes.subarray(start, start + view.getUint32(chunk + CHUNK_USED, true)));
   }
   return parts;
+}
+
+/** The fastest views of the frames before `end`. They may lack the chunks of long arguments. */
+function rangeViews(source: MemoryViews, end: number): MemoryViews {
+  return source instanceof Engine ? source.viewsUpTo(end) : source;
 }

@@ -18,7 +18,8 @@ export class UnitNotes {
   #foreign: KeyNote[] = [];
   /** The number of notes at `save`; -1 outside a script. */
   #savedCount = -1;
-  readonly #signals = new Set<string>();
+  /** The script's signals, and its kinds of dropped events. */
+  readonly #seen = new Set<string>();
   /** The signals for waiters so far, and at `save`. */
   signalCount = 0;
   #savedSignals = 0;
@@ -27,7 +28,10 @@ export class UnitNotes {
     return this.signalCount !== this.#savedSignals;
   }
 
-  /** `onDropped` is called for each key event beyond the bound. Signals for WATCH and waiters are always kept. */
+  /**
+   * `onDropped` is called for each key event beyond the bound. One note without a key stands for all those of its event
+   * and database. Signals for WATCH and waiters are always kept.
+   */
   takerFor(engine: Engine, onDropped: () => void): OnNote {
     return (event, database, at, length, connection) => {
       const isInScript = this.#savedCount >= 0;
@@ -36,9 +40,9 @@ export class UnitNotes {
       if (isInScript && !isForeign && this.#notes.length > FEW) {
         if (event >> NOTE_CLASS_SHIFT === 0) {
           const name = Buffer.from(engine.memory.buffer, at, length).toString('latin1');
-          const { size } = this.#signals;
-          if (this.#signals.add(`${event} ${database} ${name}`).size === size) return;
+          if (!this.#isFirst(`${event} ${database} ${name}`)) return;
         } else if (this.#bytes > BYTES_MAX) {
+          this.#drop(event, database);
           return onDropped();
         }
       }
@@ -48,6 +52,15 @@ export class UnitNotes {
       this.#bytes += NOTE_BYTES + (key?.length ?? 0);
       if (isForeign) this.#foreign.push(note);
     };
+  }
+
+  #drop(event: number, database: number): void {
+    if (this.#isFirst(`${event} ${database}`)) this.#notes.push({ event, database, connection: 0, key: undefined });
+  }
+
+  #isFirst(identity: string): boolean {
+    const { size } = this.#seen;
+    return this.#seen.add(identity).size !== size;
   }
 
   /** Begins a script. `keep` or `restore` ends it. */
@@ -60,7 +73,7 @@ export class UnitNotes {
   keep(): void {
     this.#savedCount = -1;
     if (this.#foreign.length !== 0) this.#foreign = [];
-    if (this.#signals.size !== 0) this.#signals.clear();
+    if (this.#seen.size !== 0) this.#seen.clear();
   }
 
   restore(): void {

@@ -11,7 +11,7 @@ import { HOME_STAYS } from '../../../engine/layout/cross-shard.js';
 import { DIRECT_IN, DIRECT_OUT, UNIT } from '../../../engine/layout/memory.js';
 import { CONTEXT_CROSS_SHARD, UNIT_PART } from '../../../engine/layout/unit.js';
 import { isLastRecord, payloadEnd } from '../../../rings/messages/reply-records.js';
-import { copyBetween, type MemoryViews } from '../../../shards/wasm/copy.js';
+import { copyAcross, type Growing } from '../../../shards/wasm/copy.js';
 import type { ShardLinks } from '../../../shards/wasm/cross-shard.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import { CallReply, PAYLOAD } from './call-reply.js';
@@ -122,7 +122,7 @@ export class OpenCall implements ShardLinks {
     return this.unit.use(shard).exports.serveCall(PART, this.unit.nowMs, task, a, b, c);
   }
 
-  copyFrom(target: MemoryViews, to: number, shard: number, from: number, bytes: number): void {
-    copyBetween(target, to >>> 0, this.unit.engines[shard] as Engine, from >>> 0, bytes);
+  copyFrom(target: Growing, to: number, shard: number, from: number, bytes: number): void {
+    copyAcross(target, to >>> 0, this.unit.engines[shard] as Engine, from >>> 0, bytes);
   }
 }

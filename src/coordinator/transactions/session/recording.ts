@@ -62,8 +62,13 @@ export class Recording implements MemoryViews {
   #kind = 0;
 
   begin(limits: RecordingLimits): void {
-    if (this.bytes.length > REUSED_MAX) this.#use(Buffer.allocUnsafeSlow(FIRST_BYTES));
     this.limits = limits;
+    this.reset();
+  }
+
+  /** Like `clear`, but also drops a large buffer. */
+  reset(): void {
+    if (this.bytes.length > REUSED_MAX) this.#use(Buffer.allocUnsafeSlow(FIRST_BYTES));
     this.clear();
   }
 

@@ -6,7 +6,6 @@ import { CONTEXT_UNCOUNTED } from '../../../engine/layout/unit.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { binsOfDatabase } from '../../partition/protocol/map.js';
 import { parseDefinition } from '../../search/create.js';
-import { withDefaultScorer } from '../../search/default-scorer.js';
 import type { ByteString, Index } from '../../search/definition.js';
 import { ReplyReader, type Round } from '../../search/inquiry.js';
 import type { Part } from '../../search/plan.js';
@@ -57,7 +56,7 @@ function* answer(call: OpenCall, command: Command, args: readonly Argument[], wr
   if (exports.isPartitioned() !== 0 && binsOfDatabase(0).some((bin) => exports.ownsBin(bin) === 0)) throw OTHER_GROUPS;
   // A flush drops the indexes only when its unit ends, because it may be rolled back.
   if (index === undefined || dropsIndexes(unit.flushed)) throw noSuchIndex(command, words[0] as ByteString);
-  const inquiry = inquiryOf(command, index.definition, withDefaultScorer(command, words, unit.use(0)));
+  const inquiry = inquiryOf(command, index.definition, words);
   for (let round: Round | undefined = inquiry.firstRound; round !== undefined;) {
     const plan = encodePlan(index.id, inquiry.plan(round, 1 / unit.engines.length)).toString('latin1');
     const parts: Part[] = [];

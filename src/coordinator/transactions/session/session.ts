@@ -68,7 +68,7 @@ export class Session extends UnitShards {
     if (grows && !this.allowsOom && !this.hasRoom(shard)) return this.#refuse(command, shard);
     if (writes) this.allowsOom = true;
     const end = this.#arguments.write(engine, shard, args, first);
-    if (end !== 0) this.recording?.addCall(this, writes, command.id, count, shard, engine, end);
+    if (end !== 0) this.recording?.addCall(this, writes, command.id, count, shard, engine.low, end);
     else this.recording?.addArguments(this, writes, command.id, args, first);
     const context = this.context | this.#arguments.context;
     const result = end === 0 ? CALLS_COMPLEX : engine.exports.runCall(command.id, count, end, context, this.sequence);
@@ -150,8 +150,8 @@ export class Session extends UnitShards {
 
   /** Prefetches the keys of upcoming scripts. `hashes` are pairs of words. */
   prefetch(shard: number, hashes: Int32Array, count: number): void {
-    const { exports, words } = this.useFrame(shard);
-    for (let i = 0; i < 2 * count; i++) words[(DIRECT_IN >> 2) + i] = hashes[i] as number;
+    const { exports, low } = this.useFrame(shard);
+    for (let i = 0; i < 2 * count; i++) low.words[(DIRECT_IN >> 2) + i] = hashes[i] as number;
     exports.prefetchKeys(this.database, count);
   }
 

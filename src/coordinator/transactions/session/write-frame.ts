@@ -1,4 +1,5 @@
 /** Writes a command's frame (engine/layout/batch.ts) into a shard's memory. The engine adds the hash and the index. */
+import { latin1Write } from '../../../base/system/bytes.js';
 import {
   EXTERNAL_MIN,
   FRAME_ARGC,
@@ -9,7 +10,7 @@ import {
 } from '../../../engine/layout/batch.js';
 import { DIRECT_IN, PAGES } from '../../../engine/layout/memory.js';
 import { copyBytes } from '../../../shards/wasm/copy.js';
-import type { Engine } from '../../../shards/wasm/engine.js';
+import type { Engine, Views } from '../../../shards/wasm/engine.js';
 import type { Argument, Steps } from './contract.js';
 import { PER_STEP } from './routes.js';
 
@@ -19,9 +20,6 @@ export const SHORT_MAX = 32 * 1024;
 export const COPY_STEP = 128 * 1024;
 /** A call into Node.js copies a longer string faster than a loop over its characters. */
 export const LOOPED_MAX = 26;
-
-/** Node.js has this method, but does not declare it. It skips the argument checks of `write`. */
-const latin1Write: (this: Buffer, text: string, at: number, length: number) => number = Buffer.prototype.latin1Write;
 
 /** Writes the frame at DIRECT_IN. Returns its end, or 0 if it is too long for one step. */
 export function writeShortFrame(
@@ -47,7 +45,13 @@ export function writeArgument(engine: Engine, at: number, arg: Argument): number
   return next > DIRECT_IN + SHORT_MAX ? 0 : next;
 }
 
-function writeHeader({ unsigned }: Engine, frame: number, size: number, id: number, count: number): void {
+/** A short frame lies in the fixed areas, and a long one in the heap. */
+function viewsAt(engine: Engine, at: number): Views {
+  return at < PAGES ? engine.low : engine;
+}
+
+function writeHeader(engine: Engine, frame: number, size: number, id: number, count: number): void {
+  const { unsigned } = viewsAt(engine, frame);
   unsigned[(frame + FRAME_SIZE) >>> 2] = size;
   unsigned[(frame + FRAME_COMMAND) >>> 2] = id;
   unsigned[(frame + FRAME_ARGC) >>> 2] = count;
@@ -57,13 +61,14 @@ function writeHeader({ unsigned }: Engine, frame: number, size: number, id: numb
 /** Like `writeNumber`, returns the address of the next argument. */
 function writeText(engine: Engine, at: number, text: string): number {
   const { length } = text;
-  engine.unsigned[at >>> 2] = length;
+  const views = viewsAt(engine, at);
+  views.unsigned[at >>> 2] = length;
   if (length > LOOPED_MAX) copyText(engine, at + 4, text);
-  else copyShortText(engine, at + 4, text);
+  else copyShortText(views, at + 4, text);
   return at + ((length + 7) & ~3);
 }
 
-function copyShortText({ words, bytes }: Engine, to: number, text: string): void {
+function copyShortText({ words, bytes }: Views, to: number, text: string): void {
   let i = 0;
   for (; i + 4 <= text.length; i += 4) {
     const low = text.charCodeAt(i) | (text.charCodeAt(i + 1) << 8);
@@ -81,9 +86,9 @@ function writeNumber(engine: Engine, at: number, value: number): number {
   if (value < 0 || (value | 0) !== value) return writeText(engine, at, String(value));
   let length = 1;
   for (let rest = value | 0; rest >= 10; rest = (rest / 10) | 0) length++;
-  engine.unsigned[at >>> 2] = length;
-  for (let i = length, rest = value | 0; i > 0; i--, rest = (rest / 10) | 0)
-    engine.bytes[at + 3 + i] = 0x30 + (rest % 10);
+  const { bytes, unsigned } = viewsAt(engine, at);
+  unsigned[at >>> 2] = length;
+  for (let i = length, rest = value | 0; i > 0; i--, rest = (rest / 10) | 0) bytes[at + 3 + i] = 0x30 + (rest % 10);
   return at + ((length + 7) & ~3);
 }
 

@@ -10,6 +10,7 @@ import {
   ELEMENT_EXPIRY, ELEMENT_HEADER, ELEMENT_NAME_BYTES, ELEMENT_VALUE_BYTES, SNAPSHOT_HEADER, SNAPSHOT_NOT_FIRST,
   SNAPSHOT_NOT_LAST,
 } from "../../layout/snapshot";
+import { codecArea } from "./areas";
 import { openContainer } from "./container";
 import { addElementHash } from "./digest";
 import { inputIsCorrupt, isStopped, plainData, readPosition, unpack } from "./read";
@@ -17,6 +18,7 @@ import { READ_BODY, READ_ELEMENT, READ_END, storedBody, storedName, storedValue,
 import { addFlag, countValue, hashElement } from "./record";
 import { beginRecord, forgetAttributes, handOver, LONG_VALUE, recordBuffer } from "./record-buffer";
 import { codec, VALUE_READER } from "./state";
+import { StoredString } from "./stored-string";
 import { openValue, readNext } from "./value-reader";
 
 /** Each element takes this many extra bytes of its buffer, which bounds the time that a shard needs for one buffer. */
@@ -31,7 +33,7 @@ function valueReader(): ValueReader {
 export function beginElements(rdbType: u32, key: usize, keyBytes: u32): void {
   const c = codec();
   if (!openValue(valueReader(), rdbType, c.isValkey != 0)) return;
-  moveBytes(CODEC_KEY, key, keyBytes);
+  moveBytes(codecArea(CODEC_KEY, keyBytes, 0), key, keyBytes);
   c.keyBytes = keyBytes;
   c.shard = shardAmong(key, keyBytes, c.shards);
   c.isExtended = 0;
@@ -57,7 +59,7 @@ export function decodeElements(): u32 {
       return askForBuffer(size);
     }
     if (isLong) {
-      const data = plainData(value, CODEC_VALUE);
+      const data = plainValue(value);
       takeElement(to, data);
       closePart(to + size, SNAPSHOT_NOT_LAST);
       return handOver(buffer.at, data, value.length);
@@ -73,6 +75,11 @@ export function decodeElements(): u32 {
   return DECODE_MORE;
 }
 
+/** An element of an open container is never compressed, so the area that has the container stays. */
+function plainValue(stored: StoredString): usize {
+  return plainData(stored, stored.compressed == 0 ? 0 : codecArea(CODEC_VALUE, stored.length, 0));
+}
+
 /** Makes the reader hold the next element that has not expired. */
 function peekElement(): bool {
   const c = codec();
@@ -82,7 +89,7 @@ function peekElement(): bool {
     if (result == READ_END || isStopped()) break;
     c.consumed = <u32>readPosition();
     const body = storedBody(reader);
-    if (result == READ_BODY) openContainer(reader, plainData(body, CODEC_VALUE), body.length);
+    if (result == READ_BODY) openContainer(reader, plainValue(body), body.length);
     else if (reader.expiry <= c.now) c.hasExpired = true;
     else c.hasElement = result == READ_ELEMENT;
   }
@@ -122,7 +129,8 @@ function closePart(end: usize, flags: u32): usize {
   const c = codec();
   const record = recordBuffer(c.shard).at;
   const valueBytes = <u32>(end - record) - SNAPSHOT_HEADER - c.keyBytes;
-  beginRecord(record, valueReader().type, <u32>(aligned(end) - record), CODEC_KEY, c.keyBytes, valueBytes);
+  const key = codecArea(CODEC_KEY, 0, 0);
+  beginRecord(record, valueReader().type, <u32>(aligned(end) - record), key, c.keyBytes, valueBytes);
   addFlag(record, flags | (c.hasParts ? SNAPSHOT_NOT_FIRST : 0));
   c.hasParts = true;
   return aligned(end);

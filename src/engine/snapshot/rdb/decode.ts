@@ -17,6 +17,7 @@ import {
 } from "../../layout/rdb";
 import { SNAPSHOT_EXTENSION, SNAPSHOT_PAYLOAD } from "../../layout/snapshot";
 import { hasLevel, levelOfRdbType } from "../../level";
+import { codecArea } from "./areas";
 import { beginElements, decodeElements } from "./decode-elements";
 import { isEmptyModuleRecord, peekRefusal } from "./foreign-modules";
 import { heatOfFrequency, heatOfIdleTime } from "./frequency";
@@ -235,7 +236,7 @@ function decodeAux(): u32 {
     c.marks = load<u32>(lastStringData(), 12) & MARKS;
     c.tagBytes = lastStringLength() - SNAPSHOT_EXTENSION;
     if (c.tagBytes != 0 && !isValidEncoding(lastStringData() + SNAPSHOT_EXTENSION, c.tagBytes)) return DECODE_DAMAGED;
-    moveBytes(CODEC_TAGS, lastStringData() + SNAPSHOT_EXTENSION, c.tagBytes);
+    moveBytes(codecArea(CODEC_TAGS, c.tagBytes, 0), lastStringData() + SNAPSHOT_EXTENSION, c.tagBytes);
     return DECODE_MORE;
   }
   c.first = <u32>name;
@@ -262,8 +263,8 @@ function decodeString(): u32 {
 
 /** No command but RESTORE recreates a stream or module value exactly, so its bytes are collected while skipped. */
 function beginPayload(rdbType: u32, key: usize, keyBytes: u32): void {
-  moveBytes(CODEC_KEY, key, keyBytes);
-  store<u8>(CODEC_VALUE, rdbType);
+  moveBytes(codecArea(CODEC_KEY, keyBytes, 0), key, keyBytes);
+  store<u8>(codecArea(CODEC_VALUE, 1, 0), rdbType);
   codec().keyBytes = keyBytes;
   codec().payloadBytes = 1;
 }
@@ -271,14 +272,15 @@ function beginPayload(rdbType: u32, key: usize, keyBytes: u32): void {
 function extendPayload(from: usize, bytes: u32): bool {
   const c = codec();
   if (c.payloadBytes + bytes + RDB_FOOTER > CODEC_STRING_MAX) return false;
-  moveBytes(CODEC_VALUE + c.payloadBytes, from, bytes);
+  moveBytes(codecArea(CODEC_VALUE, c.payloadBytes + bytes, c.payloadBytes) + c.payloadBytes, from, bytes);
   c.payloadBytes += bytes;
   return true;
 }
 
 function endPayload(): u32 {
   const c = codec();
-  const reason = putStringRecord(CODEC_KEY, c.keyBytes, CODEC_VALUE, c.payloadBytes, SNAPSHOT_PAYLOAD);
+  const key = codecArea(CODEC_KEY, 0, 0);
+  const reason = putStringRecord(key, c.keyBytes, codecArea(CODEC_VALUE, 0, 0), c.payloadBytes, SNAPSHOT_PAYLOAD);
   if (reason != DECODE_FULL) c.payloadBytes = 0;
   return reason;
 }

@@ -8,7 +8,6 @@ import { moveBytes } from "../../base/bytes";
 import { spanData, spanLength } from "../../base/span";
 import { expandInArea, mixExpanded } from "../../compression/value";
 import { TYPE_SET, TYPE_STRING, TYPE_ZSET } from "../../keyspace/item";
-import { CODEC_OUTPUT } from "../../layout/codec";
 import { COMPRESSED_BYTES, COMPRESSED_HEADER, COMPRESSED_LENGTH } from "../../layout/compression";
 import { RDB_OUTPUT, RDB_PLAIN } from "../../layout/memory";
 import {
@@ -124,9 +123,9 @@ export function encodeRecords(from: usize, end: usize, to: usize): usize {
   return outputEnd;
 }
 
-/** Like `encodeRecords`, but computes only the digest. */
-export function digestRecords(from: usize, end: usize): void {
-  convertRecords(from, end, CODEC_OUTPUT, false);
+/** Like `encodeRecords`, but computes only the digest. `to` is scratch space. */
+export function digestRecords(from: usize, end: usize, to: usize): void {
+  convertRecords(from, end, to, false);
 }
 
 function convertRecords(record: usize, end: usize, to: usize, writes: bool): usize {

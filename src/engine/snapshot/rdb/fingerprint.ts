@@ -4,7 +4,7 @@
  */
 import { spanData, spanLength } from "../../base/span";
 import { TYPE_STREAM, TYPE_STRING } from "../../keyspace/item";
-import { ELEMENT_EXPIRY, SNAPSHOT_NOT_FIRST, SNAPSHOT_VALUE_BYTES } from "../../layout/snapshot";
+import { SNAPSHOT_NOT_FIRST, SNAPSHOT_VALUE_BYTES } from "../../layout/snapshot";
 import { addElementHash, mixBytes } from "./digest";
 import {
   elementAfter, elementName, elementValue, hasFlag, hashElement, partEnd, recordType, recordValue,
@@ -13,9 +13,9 @@ import { FACT_RELEASED, FACT_SIZE, StreamFact } from "./stream/fact";
 
 /**
  * Returns the hash of a value up to this record, which it changes. `hash` is the result for the part before, if any.
- * `value` is the record's separate value, or 0. Expiry times of fields count modulo `period`.
+ * `value` is the record's separate value, or 0.
  */
-export function fingerprintRecord(hash: u64, record: usize, value: usize, period: f64): u64 {
+export function fingerprintRecord(hash: u64, record: usize, value: usize): u64 {
   const type = recordType(record);
   if (type == TYPE_STRING) {
     const length = load<u32>(record, SNAPSHOT_VALUE_BYTES);
@@ -32,7 +32,6 @@ export function fingerprintRecord(hash: u64, record: usize, value: usize, period
       fact.time = 0;
       fact.activeTime = 0;
     }
-    store<i64>(element, load<i64>(element, ELEMENT_EXPIRY) % <i64>period, ELEMENT_EXPIRY);
     hash = addElementHash(type, hash, hashElement(element, value == 0 ? spanData(elementValue(element)) : value));
   }
   return hash;

@@ -6,6 +6,7 @@ import { moveBytes } from "../../base/bytes";
 import { writeSigned } from "../../base/decimal";
 import { CODEC_STRING_MAX } from "../../layout/codec";
 import { RDB_INT16, RDB_INT32, RDB_INT8, RDB_LENGTH_14, RDB_LENGTH_32, RDB_LENGTH_64, RDB_LZF } from "../../layout/rdb";
+import { codecArea } from "./areas";
 import { decompress } from "./lzf";
 import { digitsOf, setStored, StoredString } from "./stored-string";
 
@@ -103,10 +104,13 @@ let packed: u32 = 0;
 /** Longest text of a number. */
 const NUMBER_BYTES: u32 = 11;
 
-/** Reads a string, decoding into `buffer` if necessary. Returns false if the chunk is short or corrupt. */
+/** Reads a string, decoding into one of the codec's areas if necessary. Returns false if the chunk is short or corrupt. */
 @inline
-export function readString(buffer: usize): bool {
-  return readHead() && readBody(buffer);
+export function readString(area: u32): bool {
+  if (!readHead()) return false;
+  // A damaged length must not take memory before its bytes have arrived.
+  if (special == RDB_LZF && !hasBytes(packed)) return false;
+  return readBody(special == 0 ? 0 : codecArea(area, length, 0));
 }
 
 /** Reads a string's header. `lastStringLength` is then an upper bound on its length. */

@@ -8,6 +8,7 @@ import {
   SNAPSHOT_HEADER, SNAPSHOT_HEAT, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_SIZE, SNAPSHOT_TAG_BYTES, SNAPSHOT_TAGS,
   SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
 } from "../../layout/snapshot";
+import { codecArea } from "./areas";
 import { mixBytes } from "./digest";
 import { addFlag, countRecord, hashHead } from "./record";
 import { codec, RECORD_BUFFERS } from "./state";
@@ -56,7 +57,7 @@ export function beginRecord(record: usize, type: u32, size: u32, key: usize, key
     store<u32>(record, c.clientFlags, SNAPSHOT_CLIENT_FLAGS);
     store<u32>(record, c.marks, SNAPSHOT_MARKS);
     store<u16>(record, c.tagBytes, SNAPSHOT_TAG_BYTES);
-    memory.copy(record + SNAPSHOT_TAGS, CODEC_TAGS, c.tagBytes);
+    memory.copy(record + SNAPSHOT_TAGS, codecArea(CODEC_TAGS, 0, 0), c.tagBytes);
     to += SNAPSHOT_EXTENSION + c.tagBytes;
   }
   copyBytes(to, key, keyBytes);

@@ -6,6 +6,7 @@ import { Span, spanData, spanLength } from "../../base/span";
 import { NEVER } from "../../dict/entry";
 import { STALE } from "../../keyspace/extension";
 import { TYPE_HASH, TYPE_LIST, TYPE_SET, TYPE_STRING, TYPE_ZSET } from "../../keyspace/item";
+import { CODEC_REQUESTS } from "../../layout/codec";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { RDB_FOOTER, RDB_STRING, RDB_VERSION_WRITTEN } from "../../layout/rdb";
 import {
@@ -17,6 +18,7 @@ import { ENCODED_HEADER, ENCODED_STALE_MS } from "../../layout/tags";
 import { readPayloadType, writeFooter } from "../../serial/payload";
 import { countEncoded, encodedName, nextEncoded } from "../../tags/encoded";
 import { isDictType } from "../../value/any-version";
+import { codecArea } from "./areas";
 import { readPosition } from "./read";
 import {
   elementAfter, elementExpiry, elementName, elementValue, hasFlag, isExtended, partEnd, recordKey, recordType,
@@ -28,6 +30,11 @@ import { versionOfRdbType } from "./types";
 import { writeLength } from "./write";
 
 const CRLF: u16 = 0x0a0d;
+/** Upper bounds on the commands' names, options, numbers and framing: for a record, and for an element or its expiry. */
+const RECORD_OVERHEAD: u64 = 512;
+const ELEMENT_OVERHEAD: u64 = 128;
+/** A tag's argument is at most this many times as long as its encoded form. */
+const TAG_FACTOR: u64 = 8;
 
 @inline
 function writeCrlf(to: usize): usize {
@@ -145,6 +152,20 @@ function addCommandOf(type: u32): string {
   return type == TYPE_HASH ? "HSET" : type == TYPE_SET ? "SADD" : type == TYPE_LIST ? "RPUSH" : "ZADD";
 }
 
+/** Whether the key or one of the part's fields expires. */
+function expires(record: usize): bool {
+  if (load<i64>(record, SNAPSHOT_EXPIRY) != 0) return true;
+  for (let element = recordValue(record); element < partEnd(record); element = elementAfter(record, element)) {
+    if (elementExpiry(element) != NEVER) return true;
+  }
+  return false;
+}
+
+/** Elements and their expiry are separate commands. An import that is killed between them must leave neither. */
+function writePartAtomically(to: usize, record: usize, value: usize): usize {
+  return writeCommand(writePart(writeCommand(to, "MULTI", 0), record, value), "EXEC", 0);
+}
+
 /** A time in the past deletes what has expired since it was read. */
 function writePart(to: usize, record: usize, value: usize): usize {
   const type = recordType(record);
@@ -170,13 +191,34 @@ function writePart(to: usize, record: usize, value: usize): usize {
   return expiry == 0 ? to : writeNumber(writeKeyCommand(to, "PEXPIREAT", record, 1), max<i64>(expiry, 0));
 }
 
+/** An upper bound on a record's requests, with a SELECT. */
+function mostRequestBytes(record: usize): u64 {
+  const keyBytes = <u64>load<u32>(record, SNAPSHOT_KEY_BYTES);
+  if (recordType(record) == TYPE_STRING) {
+    return RECORD_OVERHEAD + keyBytes + load<u32>(record, SNAPSHOT_VALUE_BYTES) + TAG_FACTOR * tagBytesOf(record);
+  }
+  let bytes = RECORD_OVERHEAD + 3 * keyBytes;
+  for (let element = recordValue(record); element < partEnd(record); element = elementAfter(record, element)) {
+    const nameBytes = <u64>spanLength(elementName(element));
+    bytes += ELEMENT_OVERHEAD + nameBytes + spanLength(elementValue(element));
+    if (elementExpiry(element) != NEVER) bytes += ELEMENT_OVERHEAD + keyBytes + nameBytes;
+  }
+  return bytes;
+}
+
 /**
- * Writes requests for the records up to `end`, with a SELECT at each change of database. `requestCount` includes the
- * SELECTs. `value` is the separate value of a single record, else 0. Returns the end of the output. With `isPlain`,
- * strings get only their value and expiry.
+ * Writes requests to the area CODEC_REQUESTS for the records up to `end`, with a SELECT at each change of database.
+ * `requestCount` includes the SELECTs. `value` is the separate value of a single record, else 0. Returns the end of the
+ * output. With `isPlain`, strings get only their value and expiry. `hasTransactions`: the requests may use MULTI,
+ * except in the database `leaderless`, which is -1 if there is none.
  */
-export function writeRequests(from: usize, end: usize, to: usize, value: usize, isPlain: bool): usize {
+export function writeRequests(
+  from: usize, end: usize, value: usize, isPlain: bool, hasTransactions: bool, leaderless: i32,
+): usize {
   const c = codec();
+  let most: u64 = 0;
+  for (let record = from; record < end; record += load<u32>(record, SNAPSHOT_SIZE)) most += mostRequestBytes(record);
+  let to = codecArea(CODEC_REQUESTS, <u32>min<u64>(most, u32.MAX_VALUE), 0);
   c.requests = 0;
   c.keysSet = 0;
   for (; from < end; from += load<u32>(from, SNAPSHOT_SIZE)) {
@@ -185,7 +227,9 @@ export function writeRequests(from: usize, end: usize, to: usize, value: usize, 
       to = writeNumber(writeCommand(to, "SELECT", 1), database);
       c.selected = database + 1;
     }
-    if (recordType(from) != TYPE_STRING) to = writePart(to, from, value);
+    const isPart = recordType(from) != TYPE_STRING;
+    if (isPart && hasTransactions && <i32>database != leaderless && expires(from)) to = writePartAtomically(to, from, value);
+    else if (isPart) to = writePart(to, from, value);
     else if (hasFlag(from, SNAPSHOT_PAYLOAD)) to = writeRestore(to, from, value);
     else if (isPlain) to = writeSet(to, from, value);
     else if (tagBytesOf(from) != 0 || isOutdated(from)) to = writeCacheSet(to, from, value);

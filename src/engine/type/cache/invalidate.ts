@@ -1,4 +1,5 @@
 /** CACHE.INVALIDATE and CACHE.STALE, which run on every shard, and in a partitioned cluster in every group. */
+import { Span } from "../../base/span";
 import { firstBinOf, hasBinWith, ownsBin } from "../../bins/table";
 import { argc, argSpan, command, database, firstArg, logicalDatabase, nextArg } from "../../command/context";
 import { error } from "../../command/errors";
@@ -8,24 +9,33 @@ import { INVALIDATE_ACROSS_GROUPS, INVALIDATE_WHILE_SEALED } from "../../generat
 import { countChange } from "../../keyspace/keys";
 import { BIN_SEALED } from "../../layout/bins";
 import { INVALIDATED_MAX } from "../../layout/tags";
+import { hasLevel, LEVEL_11 } from "../../level";
 import { BIN_STATES, state } from "../../state";
 import { findTag, invalidateTag } from "../../tags/tag";
 import { noteAllowance, noteOutdated } from "../../tags/tracking";
 import { ok } from "../../wire/resp";
 import { checkTags } from "./arguments";
+import { watchName } from "./turn-tags";
 
 export function cacheInvalidate(): void {
   if (!checkTags(firstArg, argc, INVALIDATED_MAX) || (state().isPartitioned && !checkBins())) return;
   let allowance = noteAllowance();
   for (let i: u32 = 0, arg = firstArg; i < argc; i++, arg = nextArg(arg)) {
     if (command != CACHE_STALE) sampleInvalidation(database, argSpan(arg));
-    const tag = findTag(database, argSpan(arg));
-    if (tag == null) continue;
-    allowance = noteOutdated(tag, command == CACHE_STALE, allowance);
-    invalidateTag(tag, command == CACHE_STALE);
+    allowance = invalidateNamed(argSpan(arg), allowance);
+    if (hasLevel(LEVEL_11)) allowance = invalidateNamed(watchName(argSpan(arg)), allowance);
   }
   if (state().shard == 0) countChange();
   ok();
+}
+
+/** Takes and returns the allowance of `noteOutdated`. */
+function invalidateNamed(name: Span, allowance: i32): i32 {
+  const tag = findTag(database, name);
+  if (tag == null) return allowance;
+  allowance = noteOutdated(tag, command == CACHE_STALE, allowance);
+  invalidateTag(tag, command == CACHE_STALE);
+  return allowance;
 }
 
 /** Returns false after an error reply. */

@@ -1,7 +1,7 @@
 /** CACHE.GET, LEASE, RELEASE, TAGS and ENTRY. coordinator/handlers/cache adds the form of CACHE.LEASE that waits. */
 import { writeUnsigned } from "../../base/decimal";
 import { spanData, spanLength } from "../../base/span";
-import { STRICT, wordOf } from "../../base/words";
+import { STRICT, wordOf, WRITE } from "../../base/words";
 import { argc, firstArg, hash, nextArg, now, root } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey, inspectKey, readKey } from "../../command/key";
@@ -17,7 +17,7 @@ import { CURVE_LEASE_HITS, CURVE_LEASE_MISSES } from "../../layout/curve";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { NOTE_DEL } from "../../layout/note";
 import { TAGS_MAX } from "../../layout/tags";
-import { hasLevel, LEVEL_9 } from "../../level";
+import { hasLevel, LEVEL_11, LEVEL_9 } from "../../level";
 import { preserve } from "../../snapshot/copy-on-write";
 import { nameOfTag } from "../../tags/tag";
 import { linkAt, marksWithTags, tagsOf } from "../../tags/tag-set";
@@ -26,6 +26,7 @@ import { replyString } from "../string/get";
 import { isString } from "../string/value";
 import { checkTags, encodeArguments, hasAllTags, readPeriod, readToken } from "./arguments";
 import { encodeTagsOf, freshMsOf, grantLease, isLeased, limitStaleness, needsLoad, stalePeriodOf } from "./lease";
+import { issueTurn } from "./turns";
 
 /** Whether `item` is 0 or a string. Returns false after an error reply. */
 function checkType(item: usize): bool {
@@ -68,6 +69,7 @@ export function cacheGet(): void {
 }
 
 export function cacheLease(): void {
+  if (argc > 2 && wordOf(nextArg(firstArg)) == WRITE && hasLevel(LEVEL_11)) return issueTurn();
   const isStrict = argc > 2 && hasStrictWord();
   const period = nextArg(isStrict ? nextArg(firstArg) : firstArg);
   const ms = readPeriod(period);

@@ -1,6 +1,6 @@
 /** CACHE.SET: stores a string with tags and a stale period, and only under its lease if it names one. */
-import { LEASE, MCFLAGS, OUTDATED, STALE_WORD, TAGS, wordOf } from "../../base/words";
-import { argc, argLength, database, firstArg, nextArg, now } from "../../command/context";
+import { LEASE, MCFLAGS, OUTDATED, STALE_WORD, TAGS, TURN, wordOf } from "../../base/words";
+import { argc, database, firstArg, nextArg, now } from "../../command/context";
 import { error, outOfMemory, syntaxError } from "../../command/errors";
 import { expiryUnit, INVALID_TIME, readExpiry } from "../../command/expiry-option";
 import { deleteKey, findKey } from "../../command/key";
@@ -11,7 +11,7 @@ import { noteChange } from "../../keyspace/keys";
 import { SCRATCH_TAGS } from "../../layout/memory";
 import { NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
 import { ENCODED_HEADER, TAGS_MAX } from "../../layout/tags";
-import { hasLevel, LEVEL_9 } from "../../level";
+import { hasLevel, LEVEL_11, LEVEL_9 } from "../../level";
 import { noteKey, noteOverwrite, replacedType } from "../../notify";
 import { readFlags, restoredFlags } from "../../serial/restore-options";
 import { outStructure } from "../../state";
@@ -19,11 +19,12 @@ import { encodeHeader, newTagSet } from "../../tags/encoded";
 import { attachTagSet } from "../../tags/attach";
 import { releaseTagSet, TagSet } from "../../tags/tag-set";
 import { nil, ok } from "../../wire/resp";
-import { makeSpaceForValue, putValue } from "../memcached/value";
+import { makeSpaceToPut, putValue } from "../memcached/value";
 import { NO_EXPIRY } from "../string/value";
 import { checkTags, encodeArguments, hasAllTags, readPeriod, readToken } from "./arguments";
 import { encodeTagsOf } from "./lease";
 import { holdsLease } from "./read";
+import { encodeTagsOfTurn } from "./turns";
 
 @unmanaged
 class Options {
@@ -31,6 +32,8 @@ class Options {
   expiry: i64;
   staleMs: i64;
   token: u64;
+  /** See turns.ts. 0 without the option. */
+  turn: u64;
   /** The first tag's argument. */
   tags: usize;
   tagCount: u32;
@@ -72,6 +75,10 @@ function readOption(options: Options, word: u64, value: usize): bool {
     options.token = readToken(value);
     return options.token != 0;
   }
+  if (word == TURN && options.token != 0 && options.turn == 0 && hasLevel(LEVEL_11)) {
+    options.turn = readToken(value);
+    return options.turn != 0;
+  }
   if (word == STALE_WORD && options.staleMs == 0) {
     options.staleMs = readPeriod(value);
     return options.staleMs != 0;
@@ -94,6 +101,7 @@ function readOption(options: Options, word: u64, value: usize): bool {
  * tags, because an invalidation of any other would have gone unnoticed.
  */
 function encodeTags(options: Options): usize {
+  if (options.turn != 0) return encodeTagsOfTurn(options.token, options.turn, options.tags, options.tagCount);
   if (options.token != 0) {
     const item = findKey();
     if (!holdsLease(item, options.token)) {
@@ -137,7 +145,7 @@ export function cacheSet(): void {
 
 /** Returns the item, or 0 if out of memory. */
 function put(value: usize, expiry: i64, clientFlags: u32, marks: u32): usize {
-  if (!makeSpaceForValue(argLength(value), expiry != NO_EXPIRY)) return 0;
+  if (!makeSpaceToPut(value, expiry != NO_EXPIRY)) return 0;
   const old = findKey();
   const oldType = replacedType(old);
   const item = putValue(old, value, expiry, clientFlags, marks, newCas());

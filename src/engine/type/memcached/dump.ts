@@ -1,9 +1,10 @@
 /** A line of `lru_crawler metadump`. Unlike others it ends without a carriage return, as memcached's does. */
 import { writeSigned, writeUnsigned } from "../../base/decimal";
 import { encodePercent } from "../../base/percent";
-import { ahead, clock } from "../../command/context";
+import { ahead } from "../../command/context";
 import { typeOfValue } from "../../disk/stub";
-import { accessClock, clockDistance, keyLength, keyOf, TYPE_STRING } from "../../keyspace/item";
+import { keyLength, keyOf, TYPE_STRING } from "../../keyspace/item";
+import { lastUseOf } from "../../keyspace/last-use";
 import { expiryOrNone } from "../../keyspace/link";
 import { ensureSpace, moveOut, out } from "../../wire/reply";
 import { NO_EXPIRY } from "../string/value";
@@ -23,7 +24,7 @@ export function dumpItem(item: usize): void {
   word(0x3d70786520, 5); // exp=
   moveOut(writeSigned(out, expiry == NO_EXPIRY ? -1 : (expiry - ahead) / 1000));
   word(0x3d616c20, 4); // la=
-  moveOut(writeUnsigned(out, clock - clockDistance(accessClock(item), clock) - <u32>(ahead / 1000)));
+  moveOut(writeUnsigned(out, lastUseOf(item) - <u32>(ahead / 1000)));
   describeItem(item);
   word(0x0a, 1);
 }

@@ -7,7 +7,8 @@ import { findKey, keyBytes, keyData } from "../../command/key";
 import { MC_META_MISS, MC_WRONG_TYPE } from "../../generated/texts";
 import { casOf } from "../../keyspace/cas";
 import { BINARY_KEY, FETCHED, marksOf } from "../../keyspace/extension";
-import { accessClock, blobOfItem, clockDistance, flagsOf, SEPARATE } from "../../keyspace/item";
+import { blobOfItem, flagsOf, SEPARATE } from "../../keyspace/item";
+import { idleSecondsAt } from "../../keyspace/last-use";
 import { expiryOrNone } from "../../keyspace/link";
 import { MC_BASE64 } from "../../layout/memcached";
 import { STAT_MC_META } from "../../layout/stats";
@@ -46,7 +47,7 @@ export function metaDebug(): void {
   // memcached reports the remaining seconds as a negative number, and no expiry as -1.
   moveOut(writeSigned(out, expiry == NO_EXPIRY ? -1 : -secondsLeft(expiry)));
   word(0x3d616c20, 4); // la=
-  moveOut(writeUnsigned(out, clockDistance(accessClock(item), clock)));
+  moveOut(writeUnsigned(out, idleSecondsAt(item, clock)));
   describeItem(item);
   word(0x0a0d, 2);
 }

@@ -6,7 +6,7 @@ import { casOf } from "../../keyspace/cas";
 import {
   BINARY_KEY, clientFlagsOf, FETCHED, hasExtension, hasTagSet, marksOf, setMarks, STALE, TOKEN_SENT,
 } from "../../keyspace/extension";
-import { accessClock, clockDistance } from "../../keyspace/item";
+import { idleSecondsAt } from "../../keyspace/last-use";
 import { countRead } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
 import { stringLength } from "../../keyspace/string-bytes";
@@ -100,7 +100,7 @@ function hit(item: usize, made: bool, hasLease: bool): void {
       case 0x74: writeTimeLeft(0x74, expiry == NO_EXPIRY, secondsLeft(expiry)); break; // t
       case 0x63: writeCount(0x63, casOf(item)); break; // c
       case 0x66: writeCount(0x66, clientFlagsOf(item)); break; // f
-      case 0x6c: writeCount(0x6c, clockDistance(accessClock(item), clock)); break; // l
+      case 0x6c: writeCount(0x6c, idleSecondsAt(item, clock)); break; // l
       case 0x68: writeCount(0x68, (marks & FETCHED) != 0 ? 1 : 0); break; // h
       default: echoFlag(letter, binaryKey);
     }

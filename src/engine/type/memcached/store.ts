@@ -21,7 +21,7 @@ import { isString, KEEP_EXPIRY, NO_EXPIRY } from "../string/value";
 import { expiryOfTime } from "./exptime";
 import { casToAssign, clientFlags, expectedCas, has, mode as modeGiven, time } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_STORED, STORED, WRONG_TYPE } from "./outcome";
-import { makeSpaceForValue, putJoined, putValue } from "./value";
+import { makeSpaceForValue, makeSpaceToPut, putJoined, putValue } from "./value";
 
 /** Result of `storeValue`, valid if it returns STORED. */
 @unmanaged
@@ -35,7 +35,7 @@ export function storeValue(result: StoreResult, value: usize): u32 {
   const mode = modeGiven();
   const joins = mode == MODE_APPEND || mode == MODE_PREPEND;
   const expiry = expiryOfTime(time());
-  if (!joins && !makeSpaceForValue(argLength(value), expiry != NO_EXPIRY || has(MC_INVALIDATE))) return noMemory(mode);
+  if (!joins && !makeSpaceToPut(value, expiry != NO_EXPIRY || has(MC_INVALIDATE))) return noMemory(mode);
   const item = findKey();
   if (item != 0 && mode != MODE_SET && !isString(item)) return WRONG_TYPE;
   if (joins) return item == 0 ? nothingToChange() : joinValue(result, item, value, mode);

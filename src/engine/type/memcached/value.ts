@@ -1,6 +1,6 @@
 /** Values that memcached's protocols write: strings whose item has an extension. */
 import { copyLong } from "../../base/bytes";
-import { adoptBlob, argData, argLength, clock, database, hash, isExternal, root } from "../../command/context";
+import { adoptBlob, argData, argLength, database, hash, isExternal, root, stamp } from "../../command/context";
 import { keyBytes, keyData } from "../../command/key";
 import { noteWritten } from "../../compression/candidates";
 import { makeSpace } from "../../eviction/reclaim";
@@ -13,6 +13,7 @@ import {
 import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";
 import { expiryOrNone, linkItem } from "../../keyspace/link";
 import { allocateItem, allocateRun } from "../../memory/heap";
+import { FOR_WORK } from "../../memory/margin";
 import { classOf } from "../../memory/slab";
 import { preserve } from "../../snapshot/copy-on-write";
 import { inheritTags } from "../../tags/tag-set";
@@ -28,6 +29,11 @@ function baseSize(expires: bool): u32 {
 export function makeSpaceForValue(length: u32, expires: bool): bool {
   const size = baseSize(expires) + length;
   return size <= INLINE_ITEM_MAX ? makeSpace(size) : makeSpaceWithBlob(baseSize(expires), length);
+}
+
+/** The same for `putValue`. An external argument already has its blob. */
+export function makeSpaceToPut(value: usize, expires: bool): bool {
+  return makeSpaceForValue(isExternal(value) ? 4 : argLength(value), expires);
 }
 
 /** Sets the current key, found as `item` (or 0), to an argument. Returns the item, or 0 if out of memory. */
@@ -76,12 +82,12 @@ function newItem(length: u32, blob: usize, expires: bool): usize {
   if (blob == 0 && base + length <= INLINE_ITEM_MAX) {
     const item = allocateItem(base + length);
     if (item == 0) return 0;
-    formatItem(item, flags, database, keyData(), keyBytes(), clock);
+    formatItem(item, flags, database, keyData(), keyBytes(), stamp);
     setInlineLength(item, length);
     return item;
   }
   if (blob == 0) {
-    blob = allocateRun(BLOB_HEADER + length, 0);
+    blob = allocateRun(BLOB_HEADER + length, FOR_WORK);
     if (blob == 0) return 0;
     formatBlob(blob, length);
   }
@@ -90,7 +96,7 @@ function newItem(length: u32, blob: usize, expires: bool): usize {
     dropBlob(blob);
     return 0;
   }
-  formatItem(item, flags | SEPARATE, database, keyData(), keyBytes(), clock);
+  formatItem(item, flags | SEPARATE, database, keyData(), keyBytes(), stamp);
   store<u32>(valueField(item), <u32>blob);
   return item;
 }

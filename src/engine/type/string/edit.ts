@@ -30,7 +30,7 @@ import { preserve } from "../../snapshot/copy-on-write";
 import { state } from "../../state";
 import { failReply } from "../../wire/reply";
 import { integer } from "../../wire/resp";
-import { makeSpaceForString } from "./space";
+import { makeSpaceForString, makeSpaceWithBlob } from "./space";
 import { KEEP_EXPIRY, NO_EXPIRY, putBlob, putString } from "./value";
 
 const LARGE: u32 = 4 * 1024 * 1024;
@@ -77,20 +77,32 @@ export function lengthen(item: usize, length: u32): usize {
   if (takesLong(item, old, length)) return startEdit(item, length, 0, 0);
   if (item != 0 && canGrowInPlace(item, length)) return grown(item, old, length);
   const more = old == 0 ? 0 : slack(length);
-  if (!makeSpaceForString(keyBytes(), length + more, true)) {
+  if (!makeSpaceToGrow(item, length, more)) {
     outOfMemory();
     return 0;
   }
   item = findKey();
   if (item == 0) return old == 0 ? createZeroed(length) : rerunAfterEviction();
-  const size = itemBytes(item) - inlineLength(item) + length;
-  if ((flagsOf(item) & SEPARATE) != 0 || size > INLINE_ITEM_MAX) return toNewBlob(item, old, length, more);
-  item = moveItem(item, lastSlot(), min<u32>(size + more, INLINE_ITEM_MAX));
+  const size = grownItemSize(item, length, more);
+  if (size == 0) return toNewBlob(item, old, length, more);
+  item = moveItem(item, lastSlot(), size);
   if (item == 0) {
     outOfMemory();
     return 0;
   }
   return grown(item, old, length);
+}
+
+/** The block for the item with a value of `length` bytes and up to `more` to spare; 0 if the value needs a blob. */
+function grownItemSize(item: usize, length: u32, more: u32): u32 {
+  const size = itemBytes(item) - inlineLength(item) + length;
+  return (flagsOf(item) & SEPARATE) != 0 || size > INLINE_ITEM_MAX ? 0 : min<u32>(size + more, INLINE_ITEM_MAX);
+}
+
+function makeSpaceToGrow(item: usize, length: u32, more: u32): bool {
+  if (item == 0) return makeSpaceForString(keyBytes(), length, false);
+  const size = grownItemSize(item, length, more);
+  return size != 0 ? makeSpace(size) : makeSpaceWithBlob(<u32>(valueField(item) - item), length + more);
 }
 
 /** Returns the item in plain form, or 0 if the command became a job or ran out of memory. */

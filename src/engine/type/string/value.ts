@@ -3,7 +3,7 @@
  * overwritten in place if it needs the same size class, as most cache writes do.
  */
 import { copyLong } from "../../base/bytes";
-import { clock, database, root } from "../../command/context";
+import { database, root, stamp } from "../../command/context";
 import { noteWritten } from "../../compression/candidates";
 import { BLOB_HEADER, blobData, formatBlob } from "../../keyspace/blob";
 import { hasTagSet, newCas, setExtension } from "../../keyspace/extension";
@@ -13,7 +13,8 @@ import {
 } from "../../keyspace/item";
 import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";
 import { linkItem } from "../../keyspace/link";
-import { allocateItem, allocateItemWithReserve, allocateRun, free } from "../../memory/heap";
+import { allocateItem, allocateRun, free } from "../../memory/heap";
+import { FOR_WORK } from "../../memory/margin";
 import { classOf } from "../../memory/slab";
 import { preserve } from "../../snapshot/copy-on-write";
 import { inheritTags } from "../../tags/tag-set";
@@ -58,7 +59,8 @@ export function putString(
     else memory.fill(fresh + base, 0, length);
     return linkItem(root, item, fresh, hash, time) ? fresh : 0;
   }
-  const blob = allocateRun(BLOB_HEADER + length, 0);
+  // The caller may have made space for an inline value, without the expiry or the tags that are kept.
+  const blob = allocateRun(BLOB_HEADER + length, FOR_WORK);
   if (blob == 0) return 0;
   formatBlob(blob, length);
   if (value != 0) copyLong(blobData(blob), value, length);
@@ -89,10 +91,9 @@ function taggedSource(item: usize, expiry: i64): usize {
 /** Allocates an item that is to replace `tagged`, or has no tags if that is 0. Returns 0 if out of memory. */
 @inline
 function newItem(size: u32, flags: u32, key: usize, keyBytes: u32, tagged: usize): usize {
-  // The caller has made space without the extension.
-  const item = tagged == 0 ? allocateItem(size) : allocateItemWithReserve(size);
+  const item = allocateItem(size);
   if (item == 0) return 0;
-  formatItem(item, TYPE_STRING | flags | (tagged == 0 ? 0 : HAS_EXTENSION), database, key, keyBytes, clock);
+  formatItem(item, TYPE_STRING | flags | (tagged == 0 ? 0 : HAS_EXTENSION), database, key, keyBytes, stamp);
   if (tagged != 0) {
     setExtension(item, newCas(), 0, 0);
     inheritTags(item, tagged);

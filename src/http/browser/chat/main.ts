@@ -5,6 +5,7 @@ import type { Moves } from '../../chat/room/people.js';
 import { $, $button, $input, classed, find, make, messageOf, onSubmit } from '../dom.js';
 import { openSocket } from '../socket.js';
 import { addMessage, addNotice, clearLog, colorOf, isAtEnd, SILENCE, toEnd } from './log.js';
+import { addUnsent, markUnsent, removeUnsent } from './outbox.js';
 
 interface Entered {
   readonly type: 'entered';
@@ -21,7 +22,8 @@ type Received =
   | ChatMessage
   | { readonly type: 'rooms'; readonly rooms: readonly string[] }
   | ({ readonly type: 'people'; readonly people: readonly string[] } & Moves)
-  | { readonly type: 'error'; readonly status: number; readonly detail: string };
+  | { readonly type: 'error'; readonly status: number; readonly detail: string; readonly id?: number }
+  | { readonly type: 'said'; readonly id: number };
 
 const RETRY_FIRST_MS = 500;
 const RETRY_MOST_MS = 10_000;
@@ -43,8 +45,6 @@ let wantsIn = false;
 let isConnecting = false;
 let retry: number | undefined;
 let retryMs = RETRY_FIRST_MS;
-/** The last text sent, which returns to the box if the server refuses it. */
-let said = '';
 let unread = 0;
 let listedRooms = '';
 
@@ -156,15 +156,15 @@ function showMoves({ come, gone }: Moves): void {
   for (const name of gone) if (name !== me.name) addNotice(`${name} is gone.`);
 }
 
-function showError(status: number, detail: string): void {
-  if (!isInside) showDoor(detail);
+function showError(status: number, detail: string, id: number | undefined): void {
+  // With 504, the message may have been stored.
+  if (id !== undefined) markUnsent(id, `${status === 504 ? 'Not confirmed' : 'Not sent'}: ${detail}.`);
+  else if (!isInside) showDoor(detail);
   else if (textInput.disabled) {
     showStatus(`Trying again: ${detail}.`);
     tryLater(enter);
   } else {
     showStatus(sentence(detail));
-    if (textInput.value === '') textInput.value = said;
-    fitText();
     if (status === 409) showDoor(detail);
   }
 }
@@ -172,7 +172,8 @@ function showError(status: number, detail: string): void {
 function receive(received: Received): void {
   if (received.type === 'entered') showRoom(received);
   else if (received.type === 'rooms') showRooms(received.rooms);
-  else if (received.type === 'error') showError(received.status, received.detail);
+  else if (received.type === 'error') showError(received.status, received.detail, received.id);
+  else if (received.type === 'said') removeUnsent(received.id);
   else if (received.type === 'message' && isInside) showMessage(received);
   else if (received.type === 'people' && isInside) {
     showPeople(received.people);
@@ -236,9 +237,9 @@ onSubmit($('#door'), () => {
   else connect();
 });
 onSubmit(sayForm, () => {
-  said = textInput.value;
-  if (said.trim() === '') return;
-  send({ type: 'say', text: said });
+  const text = textInput.value;
+  if (text.trim() === '') return;
+  send({ type: 'say', text, id: addUnsent(text) });
   textInput.value = '';
   fitText();
   showStatus(`You are ${me.name}.`);

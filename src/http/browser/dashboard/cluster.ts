@@ -18,8 +18,9 @@ export function fillCluster({ cluster, partitioning }: DashboardStats): void {
   }
   if (cluster !== null) fillLog(cluster);
   if (cluster?.paxos !== undefined) fillPaxos(cluster.paxos);
-  if (partitioning !== null) fillPartitioning(partitioning, cluster?.node);
-  else if (cluster !== null) fillSoleGroup(cluster);
+  const others = cluster?.paxos === undefined ? [] : [paxosBox(cluster.paxos, cluster)];
+  if (partitioning !== null) fillPartitioning(partitioning, cluster?.node, others);
+  else if (cluster !== null) fillSoleGroup(cluster, others);
 }
 
 function reachFact(reached: number, all: number, noun: string, needed: number): HTMLElement {
@@ -27,7 +28,7 @@ function reachFact(reached: number, all: number, noun: string, needed: number): 
   return flagged(make('p', text), reached < needed);
 }
 
-function fillSoleGroup(cluster: Cluster): void {
+function fillSoleGroup(cluster: Cluster, others: readonly HTMLElement[]): void {
   const { isCluster, node, nodes, leader, quorum, paxos } = cluster;
   const voters = nodes.filter(({ role }) => role !== 'learner');
   const reached = voters.filter(({ isConnected }) => isConnected).length;
@@ -40,7 +41,7 @@ function fillSoleGroup(cluster: Cluster): void {
   ];
   const title = paxos ? `Raft: all databases but ${paxos.database}` : 'Raft group';
   const raft = groupBox({ tint: 'var(--blue)', title, facts, nodes }, node);
-  replaceIfChanged('#owners', paxos ? [raft, paxosBox(paxos, cluster)] : [raft]);
+  replaceIfChanged('#owners', [raft, ...others]);
   drawArrows([]);
 }
 

@@ -1,4 +1,5 @@
 /** The top of the dashboard: the verdict, the tiles, and the incidents of the last hour. */
+import { sumOf } from '../../../base/sum.js';
 import type { Incident } from '../../history/incidents.js';
 import type { DashboardStats } from '../../page/stats.js';
 import { $, type Content, make } from '../dom.js';
@@ -15,7 +16,7 @@ import {
   remembered,
   type Series,
 } from './history.js';
-import { clock, counted, DASH, digits, duration, mostOf, orDash, scaled, sumOf, WRITE } from './numbers.js';
+import { clock, counted, DASH, digits, duration, mostOf, orDash, scaled, WRITE } from './numbers.js';
 import { Refusal } from './requests.js';
 
 /** The tiles' "now" is this many seconds, so that they can be read. */
@@ -95,7 +96,8 @@ export function fillTiles({ totals, memory, clients }: DashboardStats): void {
   const recent = latest(NOW_SECONDS);
   const hour = latest(HOUR);
   const last = `last ${NOW_SECONDS} s`;
-  const mean = (name: Series) => (recent.length === 0 ? null : sumOf(recent, (point) => point[name]) / recent.length);
+  const mean = (name: Series) =>
+    recent.length === 0 ? null : sumOf(recent, (point) => point[name] ?? 0) / recent.length;
 
   for (const name of ['commands', 'errors'] as const) {
     const peak = mostOf(hour, (point) => point[name]);

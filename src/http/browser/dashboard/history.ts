@@ -1,7 +1,7 @@
 /** The page's copy of the server's history (http/history): a point for each second of the last hour, and the incidents. */
+import { sumOf } from '../../../base/sum.js';
 import type { Incident } from '../../history/incidents.js';
 import type { SERIES } from '../../history/series.js';
-import { sumOf } from './numbers.js';
 import { fetchJson } from './requests.js';
 
 export const HOUR = 3600;
@@ -85,8 +85,8 @@ export function latest(seconds: number): readonly Point[] {
 }
 
 export function hitRatio(list: readonly Point[]): number | null {
-  const hits = sumOf(list, (point) => point.hits);
-  const all = hits + sumOf(list, (point) => point.misses);
+  const hits = sumOf(list, (point) => point.hits ?? 0);
+  const all = hits + sumOf(list, (point) => point.misses ?? 0);
   return all > 0 ? hits / all : null;
 }
 

@@ -4,7 +4,7 @@ import './keys/edits.js';
 import type { CurveReport } from '../../../coordinator/handlers/diagnostics/miss-curve.js';
 import type { DashboardStats } from '../../page/stats.js';
 import type { TopKeys } from '../../page/top-keys.js';
-import { $ } from '../dom.js';
+import { $, setHidden } from '../dom.js';
 import { updateCharts } from './charts.js';
 import { fillCluster } from './cluster.js';
 import { fillDiskCache } from './disk-cache.js';
@@ -26,10 +26,19 @@ let polls = 0;
 let timer: number | undefined;
 let isPolling = false;
 
+function showKeyAccess(whyNoKeys: string | null): void {
+  $('#no-keys').textContent = whyNoKeys === null ? '' : `The key browser and the command box are off: ${whyNoKeys}.`;
+  setHidden(whyNoKeys === null, '#no-keys');
+  setHidden(whyNoKeys !== null, '#browser', '#command-box');
+  if (whyNoKeys === null) searchKeys();
+  else showNoTopKeys(whyNoKeys);
+}
+
 function show(now: DashboardStats): void {
   const node = now.cluster?.isCluster ? [`node ${now.cluster.node}`] : [];
   $('#version').textContent = [...node, location.host, now.version, `up ${duration(now.uptimeMs)}`].join(' · ');
   if (now.mayWrite !== selection.mayWrite || last === undefined) setMayWrite(now.mayWrite);
+  if (now.whyNoKeys !== (last?.whyNoKeys ?? null)) showKeyAccess(now.whyNoKeys);
   const before = last;
   last = now;
   fillVerdict(now);
@@ -55,7 +64,8 @@ async function poll(): Promise<void> {
   if (history.status === 'rejected') return showSilence(history.reason, last);
   show(stats.value);
   if (polls % CURVE_EVERY === 0) fetchJson<CurveReport>('dashboard/curve').then(fillMissCurve, showNoMissCurve);
-  if (polls++ % TOP_KEYS_EVERY === 0) fetchJson<TopKeys>('dashboard/keys').then(fillTopKeys, showNoTopKeys);
+  if (polls++ % TOP_KEYS_EVERY === 0 && stats.value.whyNoKeys === null)
+    fetchJson<TopKeys>('dashboard/keys').then(fillTopKeys, showNoTopKeys);
 }
 
 document.addEventListener('visibilitychange', () => {

@@ -3,10 +3,6 @@
 /** Stands for a figure that is unknown. */
 export const DASH = '–';
 
-export function sumOf<T>(list: readonly T[], of: (one: T) => number | null | undefined): number {
-  return list.reduce((sum, one) => sum + (of(one) ?? 0), 0);
-}
-
 export function mostOf<T>(list: readonly T[], of: (one: T) => number | null | undefined): number {
   return list.reduce((most, one) => Math.max(most, of(one) ?? 0), 0);
 }

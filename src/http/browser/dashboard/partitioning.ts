@@ -1,11 +1,12 @@
 /** A partitioned cluster on the dashboard: who owns which slots, each group's load, and the moves as arrows. */
+import { sumOf } from '../../../base/sum.js';
 import { SLOT_BINS } from '../../../engine/layout/bins.js';
 import { BIN_SLOTS } from '../../../engine/layout/placement.js';
 import type { DashboardStats } from '../../page/stats.js';
 import { $, classed, find, make, muted } from '../dom.js';
 import { bar, fillTable, flagged, replaceIfChanged, row, textCell, tinted } from './elements.js';
 import { groupBox } from './group-box.js';
-import { counted, DASH, mostOf, scaled, sumOf, WRITE } from './numbers.js';
+import { counted, DASH, mostOf, scaled, WRITE } from './numbers.js';
 
 type Partitioning = NonNullable<DashboardStats['partitioning']>;
 type Group = Partitioning['groups'][number];
@@ -35,7 +36,12 @@ function colorOf(id: string): string {
   return i < GROUP_COLORS.length ? `var(--${GROUP_COLORS[i]})` : `hsl(${(i * 137.5) % 360} 55% 50%)`;
 }
 
-export function fillPartitioning({ groups, moves, replicas }: Partitioning, self: string | undefined): void {
+/** `others` are boxes that follow those of the groups. */
+export function fillPartitioning(
+  { groups, moves, replicas }: Partitioning,
+  self: string | undefined,
+  others: readonly HTMLElement[],
+): void {
   const names = new Set(groups.flatMap(({ nodes }) => nodes.map(({ name }) => name)));
   $('#cluster-note').textContent = [
     counted(groups.length, 'Raft group'),
@@ -51,7 +57,7 @@ export function fillPartitioning({ groups, moves, replicas }: Partitioning, self
     const facts = [...groupFacts(group, replicas, busiest), ...moveFacts(group, running)];
     return groupBox({ tint: colorOf(group.id), title: `Group ${group.id}`, facts, nodes: group.nodes }, self);
   });
-  replaceIfChanged('#owners', boxes);
+  replaceIfChanged('#owners', [...boxes, ...others]);
   const cells = Array.from({ length: SLOT_BINS }, (_, bin) => binCell(bin, groups, running));
   replaceIfChanged('#strip', cells);
   const place = (id: string) => groups.findIndex((group) => group.id === id);

@@ -1,4 +1,5 @@
 /** The dashboard's tables: slow log, commands, shards, and the hottest and biggest keys. */
+import { sumOf } from '../../../base/sum.js';
 import type { DashboardStats } from '../../page/stats.js';
 import type { ShownKey, TopKeys } from '../../page/top-keys.js';
 import { $, $input, make, messageOf } from '../dom.js';
@@ -6,11 +7,11 @@ import { fromBase64, nameOf } from './bytes.js';
 import { fillTable, linkButton, refill, row, rowsOr, textCell } from './elements.js';
 import { HOUR } from './history.js';
 import { view } from './keys/view.js';
-import { clock, orDash, scaled, sumOf, WRITE } from './numbers.js';
+import { clock, orDash, scaled, WRITE } from './numbers.js';
 
 const COSTLY_SHOWN = 12;
 
-export function fillSlow({ slow, slowMicros, time }: DashboardStats): void {
+export function fillSlow({ slow, slowMicros, time, whyNoKeys }: DashboardStats): void {
   $('#slow-note').textContent =
     slowMicros < 0
       ? 'It is off (slowlog-log-slower-than).'
@@ -20,7 +21,7 @@ export function fillSlow({ slow, slowMicros, time }: DashboardStats): void {
     const client = [name, address].filter(Boolean).join(' ');
     return row(day(at) + clock(at), WRITE.micros(micros), textCell(client), textCell(make('code', words)));
   });
-  fillTable('#slow', rows);
+  fillTable('#slow', rows, whyNoKeys === null ? 'none' : `Not available: ${whyNoKeys}`);
 }
 
 export function fillCostly({ commands }: DashboardStats): void {

@@ -50,6 +50,14 @@ async function load(): Promise<void> {
   show(body);
 }
 
-load().catch((error) => {
+/** Every path of the API refuses OPTIONS while the API is off. */
+async function showAccess(): Promise<void> {
+  const answer = await fetch('v1/keys', { method: 'OPTIONS' });
+  if (answer.ok) return;
+  $('#off').textContent = `"Try it" is off: ${(await answer.json()).detail}.`;
+  $('#off').hidden = false;
+}
+
+Promise.all([load(), showAccess()]).catch((error) => {
   $('#operations').append(classed('bad', make('p', `The API's description can't be loaded: ${messageOf(error)}`)));
 });

@@ -1,6 +1,7 @@
 /** The form under each operation, which sends a request and shows it as a curl line. */
 import { classed, make, messageOf, onSubmit } from '../dom.js';
 import { openSocket } from '../socket.js';
+import { urlOf } from './address.js';
 import type { Example } from './examples.js';
 import type { Operation } from './reference.js';
 
@@ -50,8 +51,6 @@ class ResponseView {
   }
 }
 
-/** Relative to the page, which a proxy may serve under a prefix. */
-const urlOf = (path: string): URL => new URL(`./${path.trim().replace(/^\/+/, '')}`, location.href);
 const quote = (word: string): string => (/^[\w%+,./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
 function curlOf({ method, path, headers, body, kind }: Trial): string {
@@ -168,7 +167,11 @@ export function tryForm(method: string, operation: Operation, example: Example):
     send.focus();
   };
   form.oninput = () => {
-    curl.textContent = curlOf(trial());
+    try {
+      curl.textContent = curlOf(trial());
+    } catch (error) {
+      curl.textContent = messageOf(error);
+    }
   };
   onSubmit(form, () => {
     const changesCluster = method !== 'get' && operation.tags.includes('cluster');

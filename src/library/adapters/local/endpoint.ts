@@ -111,14 +111,12 @@ export async function withEndpoint(client: object, use: (endpoint: Endpoint) => 
   if (!isIoredis && !Reflect.has(model, 'isPubSubActive'))
     throw new Mistake('the local cache is off, because it needs a client of ioredis or node-redis');
   const watchers = watchersOf(model, isIoredis);
-  let watcher = (): void => {};
   // ioredis sends CLIENT during its handshake too, and never settles it if that connection breaks.
-  const changed = new Promise<undefined>((resolve) => {
-    watcher = () => {
-      watchers.delete(watcher);
-      resolve(undefined);
-    };
-  });
+  const { promise: changed, resolve } = Promise.withResolvers<undefined>();
+  const watcher = (): void => {
+    watchers.delete(watcher);
+    resolve(undefined);
+  };
   watchers.add(watcher);
   const asked = Promise.all([senderOf(model)(['CLIENT', 'INFO']), credentialsOf(model)]);
   asked.catch(() => watchers.delete(watcher));

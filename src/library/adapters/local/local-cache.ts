@@ -2,10 +2,12 @@
  * Keeps the values that `cached` reads in the process. They are read through a tracker for each node, and dropped when it
  * says so or ends. While there is none, reads go through the application's client and nothing is kept.
  */
+
 import { leaseClock } from '../../../base/system/suspends.js';
 import type { LocalValues } from '../../embed/cache.js';
 import { Mistake, messageOf } from '../../embed/cache-errors.js';
 import type { Serializer } from '../../embed/cache-options.js';
+import { checkOptionNames } from '../../embed/option-names.js';
 import { positiveMs, type Span } from '../../embed/span.js';
 import { skippedMs, testChanges } from '../../embed/test-changes.js';
 import { type Connection, withoutPrefix } from '../client.js';
@@ -51,7 +53,9 @@ export class LocalCache implements LocalValues {
   readonly #onOwnInvalidation = (names: Iterable<string>): void => this.#values.dropNamed(names);
   #restores = testChanges.restores;
 
-  constructor(guard: Guard, serializer: Serializer, { maxBytes = MAX_BYTES, maxAge = MAX_AGE_MS }: LocalOptions) {
+  constructor(guard: Guard, serializer: Serializer, options: LocalOptions) {
+    checkOptionNames(options, { maxBytes: true, maxAge: true });
+    const { maxBytes = MAX_BYTES, maxAge = MAX_AGE_MS } = options;
     if (!Number.isSafeInteger(maxBytes) || maxBytes < 1) throw new RangeError('maxBytes is a positive whole number');
     this.#guard = guard;
     this.#values = new Values(maxBytes, serializer);
@@ -72,9 +76,8 @@ export class LocalCache implements LocalValues {
     return this.#guard.isAvailable ? this.#values.get(key, tags, leaseClock()) : undefined;
   }
 
-  /** A server without STRICT does not report all invalidations. */
   send(words: Words): Promise<unknown> {
-    return this.#guard.send(words, words[0] === 'CACHE.GET' && words[2] === 'STRICT' ? this.#read : undefined);
+    return this.#guard.send(words, words[0] === 'CACHE.GET' ? this.#read : undefined);
   }
 
   readonly #read = async (words: Words): Promise<unknown> => {

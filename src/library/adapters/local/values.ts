@@ -1,6 +1,8 @@
 /** The values of a local cache: the most recently used that fit, found by key, by tag and by the node that sent them. */
+
 import { LRUCache } from 'lru-cache';
 import type { Serializer } from '../../embed/cache-options.js';
+import { isJsonFor } from '../../embed/serializers.js';
 import { skippedMs } from '../../embed/test-changes.js';
 
 /** All times are those of `leaseClock()`. */
@@ -62,7 +64,7 @@ export class Values {
       try {
         const value = this.#serializer.parse(kept.text);
         // Only the serializer knows how to copy its values.
-        if (this.#serializer !== JSON) return value;
+        if (!isJsonFor(this.#serializer, kept.text)) return value;
         kept.value = value;
       } catch {
         // The value stays undefined, so callers read the text from the server, and report it.
@@ -80,7 +82,7 @@ export class Values {
     this.#byKey.set(key, { origin, tags, freshUntil, text, value: undefined }, { size });
     if (!this.#byKey.has(key)) return;
     origin.keys.add(key);
-    for (const tag of tags) this.#byTag.set(tag, (this.#byTag.get(tag) ?? new Set<string>()).add(key));
+    for (const tag of tags) this.#byTag.getOrInsertComputed(tag, () => new Set()).add(key);
   }
 
   drop(keys: Iterable<string>): void {

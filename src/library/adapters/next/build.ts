@@ -67,7 +67,7 @@ export class Build implements BuildFacts {
     const manifest = JSON.parse(this.#text('prerender-manifest.json') || '{}');
     this.#routes = new Map(Object.entries({ ...manifest.dynamicRoutes, ...manifest.routes }));
     for (const [route, { fallback, fallbackSourceRoute: source = route }] of this.#routes)
-      if (typeof fallback === 'string') this.#shells.set(source, [...(this.#shells.get(source) ?? []), route]);
+      if (typeof fallback === 'string') this.#shells.getOrInsert(source, []).push(route);
     this.#notFound = new Set(manifest.notFoundRoutes);
     const preview = manifest.preview ?? JSON.parse(this.#text('server/preview-props.json') || '{}');
     this.#revalidationSecret = preview.previewModeId;

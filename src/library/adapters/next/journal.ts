@@ -9,7 +9,6 @@
  * An id is `epoch-count`. The epoch is random and above any time, so XADD's `*` counts on from it without a clock.
  */
 import { randomInt, randomUUID } from 'node:crypto';
-import { isForbidden } from '../../embed/cache-errors.js';
 import type { Guard } from '../guard.js';
 import { localNow, ServerClock } from './clock.js';
 import { type Freshness, type Revalidation, TagHistory } from './history.js';
@@ -75,7 +74,7 @@ export class Journal {
   /** Reads all new records, and creates the journal if it is missing. */
   async read(): Promise<void> {
     try {
-      let [rows] = await Promise.all([this.#page(), this.#adjustClock()]);
+      let [rows] = await Promise.all([this.#page(), this.clock.adjust(this.#guard)]);
       for (;;) {
         if (this.#last !== undefined && rows[0]?.[1][0] !== this.#last[1][0]) this.#forget();
         if (this.#last === undefined) rows = await this.#open();
@@ -101,15 +100,6 @@ export class Journal {
   /** Expires all entries. */
   drop(): Promise<void> {
     return this.#rows.drop();
-  }
-
-  /** A user who may not ask for the time keeps the application's. */
-  async #adjustClock(): Promise<void> {
-    try {
-      await this.clock.adjust(() => this.#guard.sendOptional(['TIME']));
-    } catch (error) {
-      if (!isForbidden(error)) throw error;
-    }
   }
 
   #evictedError(): Error {
@@ -143,7 +133,8 @@ export class Journal {
     }
     if (rows.length === 0) rows = await this.#create();
     const first = rows[0] as Row;
-    if (parseId(first[0])[1] !== 0) this.reader?.missed(JSON.parse(first[1][1]).time);
+    // Earlier records have been trimmed, or were in a journal that is lost.
+    this.reader?.missed(JSON.parse(first[1][1]).time);
     this.#take(first);
     this.#history.reach(this.#isFirstRead ? -Infinity : localNow(), first[0]);
     return rows;

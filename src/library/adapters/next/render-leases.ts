@@ -26,7 +26,7 @@ function whenAnswered(headers: object, task: () => void): void {
       for (const ending of endings?.get((message as { request: { headers: object } }).request.headers) ?? []) ending();
     });
   }
-  endings.set(headers, [...(endings.get(headers) ?? []), task]);
+  endings.getOrInsert(headers, []).push(task);
 }
 
 export class RenderLeases {
@@ -51,11 +51,8 @@ export class RenderLeases {
     if (this.#held.has(name)) return false;
     const key = this.#prefix + name;
     try {
-      const [state, , token] = (await this.#guard.sendOptional([
-        'CACHE.LEASE',
-        key,
-        String(this.#leaseMs),
-      ])) as Entry<string>;
+      const words = ['CACHE.LEASE', key, String(this.#leaseMs)];
+      const [state, , token] = (await this.#guard.send(words)) as Entry<string>;
       if (token !== null) this.#hold(name, token, requestHeaders);
       else if (state === 'loading' && !this.#held.has(name)) await this.#wait(key);
       return state !== 'fresh';

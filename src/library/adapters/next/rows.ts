@@ -1,18 +1,11 @@
-/**
- * Where the journal's rows are kept: in a stream or, for a user who may not use streams, in a string with the JSON of
- * the last few. The key's type decides, so that all processes use the same.
- */
-import { isForbidden, replyOf } from '../../embed/cache-errors.js';
+/** The stream in which the journal's rows are kept. */
+import { replyOf } from '../../embed/cache-errors.js';
 import type { Guard } from '../guard.js';
 
 export type Row = readonly [id: string, fields: readonly [nonce: string, json: string]];
 
 export const RECORDS_MAX = 10_000;
 export const PAGE_ROWS = 500;
-/** Each read fetches them all. */
-const STRING_ROWS_MAX = 100;
-
-const needsString = (error: unknown): boolean => isForbidden(error) || replyOf(error).startsWith('WRONGTYPE');
 
 export function parseId(id: string): [epoch: string, count: number] {
   const dash = id.indexOf('-');
@@ -22,8 +15,6 @@ export function parseId(id: string): [epoch: string, count: number] {
 export class Rows {
   readonly key: string;
   readonly #guard: Guard;
-  /** The key was a string at the last read. */
-  #isString = false;
 
   constructor(guard: Guard, key: string) {
     this.#guard = guard;
@@ -31,23 +22,19 @@ export class Rows {
   }
 
   /** Begins with the row `first` if that is still there. */
-  page(first: string | undefined): Promise<Row[]> {
-    return this.#either(['XRANGE', this.key, first ?? '-', '+', 'COUNT', `${PAGE_ROWS}`], (rows) => {
-      const start = rows.findIndex(([id]) => id === first);
-      return rows.slice(Math.max(start, 0));
-    });
+  async page(first: string | undefined): Promise<Row[]> {
+    return ((await this.#send(['XRANGE', this.key, first ?? '-', '+', 'COUNT', `${PAGE_ROWS}`])) ?? []) as Row[];
   }
 
-  /** It may fail, or do nothing, if another process has just created the key. */
+  /** It may fail if another process has just created the key. */
   async create(row: Row): Promise<void> {
-    const words = ['SET', this.key, JSON.stringify([row]), 'NX'];
-    await this.#either(['XADD', this.key, row[0], ...row[1]], () => this.#guard.send(words));
+    await this.#guard.send(['XADD', this.key, row[0], ...row[1]]);
   }
 
   /** Returns false if the key is missing. */
   async append(fields: Row[1]): Promise<boolean> {
     const words = ['XADD', this.key, 'NOMKSTREAM', 'MAXLEN', '~', `${RECORDS_MAX}`, '*', ...fields];
-    return (await this.#either(words, (rows) => this.#appendToString(rows, fields))) !== null;
+    return (await this.#send(words)) !== null;
   }
 
   /** A full server allows it. */
@@ -55,33 +42,14 @@ export class Rows {
     await this.#guard.send(['UNLINK', this.key]);
   }
 
-  async #either<T>(onStream: readonly string[], onString: (rows: Row[]) => T | Promise<T>): Promise<T> {
-    let refusal: unknown;
+  /** A key of another type, such as the string that 0.5.0 may have left, is a lost journal. The reply is null then. */
+  async #send(words: readonly string[]): Promise<unknown> {
     try {
-      if (!this.#isString) return (await this.#guard.sendOptional(onStream)) as T;
+      return await this.#guard.send(words);
     } catch (error) {
-      if (!needsString(error)) throw error;
-      refusal = error;
+      if (!replyOf(error).startsWith('WRONGTYPE')) throw error;
+      await this.drop();
+      return null;
     }
-    // For a user who may only read a stream, the refusal says more than the WRONGTYPE.
-    return onString(await this.#readString().catch((error: unknown) => Promise.reject(refusal ?? error)));
-  }
-
-  async #readString(): Promise<Row[]> {
-    this.#isString = false;
-    const text = (await this.#guard.send(['GET', this.key])) as string | null;
-    this.#isString = text !== null;
-    return JSON.parse(text ?? '[]');
-  }
-
-  /** Null if the key is missing. */
-  async #appendToString(known: Row[], fields: Row[1]): Promise<unknown> {
-    for (let rows = known; rows.length !== 0; rows = await this.#readString()) {
-      const [epoch, count] = parseId((rows.at(-1) as Row)[0]);
-      const next = [...rows.slice(1 - STRING_ROWS_MAX), [`${epoch}-${count + 1}`, fields]];
-      const reply = await this.#guard.send(['SET', this.key, JSON.stringify(next), 'IFEQ', JSON.stringify(rows)]);
-      if (reply !== null) return reply;
-    }
-    return null;
   }
 }

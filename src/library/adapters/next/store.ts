@@ -1,18 +1,21 @@
 /** The entries of both Next.js cache handlers, and their revalidation. No method rejects. */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { INVALIDATED_MAX, TAG_BYTES_MAX, TAGS_BYTES_MAX, TAGS_MAX } from '../../../engine/layout/tags.js';
 import { isMistake, messageOf } from '../../embed/cache-errors.js';
+import { checkOptionNames } from '../../embed/option-names.js';
 import { msOf, positiveMs, type Span } from '../../embed/span.js';
 import type { ClientSource } from '../client.js';
 import { Guard, type GuardOptions } from '../guard.js';
 import { AT_ONCE, type Revalidation } from './history.js';
 import { Journal } from './journal.js';
 import { type BuildFacts, OutdatedPages } from './outdated-pages.js';
+import { defaultPrefix } from './prefix.js';
 import { RenderLeases } from './render-leases.js';
 import type { Durations } from './types.js';
 
 export interface NextOptions extends Pick<GuardOptions, 'timeout' | 'onError'> {
-  /** Before all keys and tags. Each application needs its own. Default: `next:`. */
+  /** Before all keys and tags. Each application needs its own. Default: `next:`, the package's name and `:`. */
   readonly prefix?: string;
   /** The longest that an entry is kept. Default: 30 days. */
   readonly maxAge?: Span;
@@ -31,7 +34,7 @@ interface Found<Data> extends Entry<Data> {
   readonly isStale: boolean;
 }
 
-/** Earlier releases write no stamp. */
+/** An entry that a release without the journal has stored has no stamp, and is a miss. */
 type Stored<Data> = Entry<Data> & { readonly stamp?: string };
 
 /** Every entry has this tag on the server. */
@@ -63,7 +66,8 @@ export class NextStore {
   #failure: unknown;
 
   constructor(client: ClientSource, options: NextOptions) {
-    const { prefix = 'next:', maxAge = MAX_AGE_MS, lease = LEASE_MS } = options;
+    checkOptionNames(options, { prefix: true, maxAge: true, lease: true, timeout: true, onError: true });
+    const { prefix = defaultPrefix(), maxAge = MAX_AGE_MS, lease = LEASE_MS } = options;
     this.#guard = new Guard(client, options);
     this.#journal = new Journal(this.#guard, `${prefix}journal`);
     this.leases = new RenderLeases(this.#guard, `${prefix}lease:`, positiveMs(lease, 'lease'));
@@ -212,15 +216,11 @@ export class NextStore {
     }
   }
 
-  /** Frees the entries' memory, and reaches those of earlier releases. */
+  /** Frees the memory of the entries that may not be served stale. */
   #invalidate(revalidations: readonly Revalidation[]): Promise<unknown> {
+    const tags = this.#serverTags(revalidations.filter(([, deadline]) => deadline === AT_ONCE).map(([tag]) => tag));
     const sent: Promise<unknown>[] = [];
-    for (const isStale of [false, true]) {
-      const chosen = revalidations.filter(([, deadline]) => (deadline !== AT_ONCE) === isStale);
-      const tags = this.#serverTags(chosen.map(([tag]) => tag));
-      while (tags.length !== 0)
-        sent.push(this.#send([isStale ? 'CACHE.STALE' : 'CACHE.INVALIDATE', ...tags.splice(0, INVALIDATED_MAX)]));
-    }
+    while (tags.length !== 0) sent.push(this.#send(['CACHE.INVALIDATE', ...tags.splice(0, INVALIDATED_MAX)]));
     return Promise.all(sent);
   }
 

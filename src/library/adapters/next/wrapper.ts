@@ -1,8 +1,10 @@
 /** `ringshard/next`: the wrapper of `next.config` and its handlers. src/library/entries has their files. */
+
 import { msOf, positiveMs } from '../../embed/span.js';
 import { builtInUseCacheHandler, isBuilding } from './built-in.js';
 import { BuiltInHandler, cacheHandlerOf } from './cache-handler.js';
 import { connect, type Ioredis } from './connection.js';
+import { defaultPrefix } from './prefix.js';
 import { type NextOptions, NextStore } from './store.js';
 import { useCacheHandlerOf } from './use-cache-handler.js';
 
@@ -48,7 +50,7 @@ export function wrapConfig(files: HandlerFiles, config: object = {}, options: Ri
   if (process.env.NODE_ENV === 'development') return config;
   if (!files.cacheHandler.includes('node_modules')) console.warn(LINKED);
   const { cacheHandler, cacheHandlers, env } = config as Config;
-  process.env[OPTIONS_VARIABLE] = JSON.stringify(options);
+  process.env[OPTIONS_VARIABLE] = JSON.stringify({ ...options, prefix: options.prefix ?? defaultPrefix() });
   return {
     ...config,
     cacheHandler: cacheHandler ?? files.cacheHandler,
@@ -68,7 +70,7 @@ export function wrappedHandlers(Redis: Ioredis): Record<keyof HandlerFiles, obje
   const { urlVariable = 'REDIS_URL', ...options }: RingshardOptions = JSON.parse(env[OPTIONS_VARIABLE] ?? '{}');
   const url = process.env[urlVariable];
   if (!url) {
-    if (!isBuilding()) console.warn(`ringshard/next: ${urlVariable} is not set, so this process shares no cache`);
+    if (!isBuilding()) throw new Error(`ringshard/next: set ${urlVariable} to the URL of the cache server`);
     return { cacheHandler: BuiltInHandler, useCacheHandler: builtInUseCacheHandler() };
   }
   const store = new NextStore(() => connect(Redis, url, msOf(options.timeout ?? 0)), options);

@@ -1,8 +1,11 @@
 /** Reads the aux fields at the start of an RDB file without loading any key. */
 import { closeSync, openSync, readSync } from 'node:fs';
-import { Engine, reserveMemory } from '../../../shards/wasm/engine.js';
+import { Engine } from '../../../shards/wasm/engine.js';
+import { reserveMemory } from '../../../shards/wasm/memory.js';
 import { Decoder } from '../rdb/decoder.js';
 
+/** Aux field with the `run_id` of the server whose keys a file has. */
+export const RUN_FIELD = 'ringshard-run';
 /** High enough that no file is rejected for its database numbers. */
 const DATABASES = 256;
 

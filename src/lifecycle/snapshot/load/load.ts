@@ -7,14 +7,16 @@
 import { performance } from 'node:perf_hooks';
 import { Worker } from 'node:worker_threads';
 import type { Logger } from '../../../base/logger/index.js';
-import { SEARCH_LEVEL, UNITS_LEVEL } from '../../../config/commands/levels.js';
+import { bufferOf } from '../../../base/system/growing-memory.js';
+import { THREAD_LIMITS } from '../../../base/system/thread-limits.js';
 import { commandId } from '../../../config/commands/table.js';
 import { parseDefinition } from '../../../coordinator/search/create.js';
 import type { Source } from '../../../coordinator/search/definition.js';
 import { INDEXES_MAX, type Indexes } from '../../../coordinator/search/indexes.js';
 import { indexesOfAux } from '../../../coordinator/search/stored.js';
 import { Failure } from '../../../rings/messages/value.js';
-import { type HashKey, reserveMemory } from '../../../shards/wasm/engine.js';
+import type { HashKey } from '../../../shards/wasm/engine.js';
+import { reserveMemory } from '../../../shards/wasm/memory.js';
 import type { SnapshotFile } from '../file.js';
 import { countIndexes, countLibraries, describeCounts } from '../rdb/types.js';
 import type { FromLoader, LoadProgress, LoadTask, Range, ToLoader } from './messages.js';
@@ -105,11 +107,7 @@ export async function loadSnapshot(parts: LoadParts, options: LoadOptions): Prom
     };
     if (unknownTypes === 'refuse' && Object.keys(skipped).length !== 0) {
       const kinds = describeCounts(skipped);
-      const why =
-        parts.level < UNITS_LEVEL
-          ? `of types that max-feature-level ${parts.level} lacks`
-          : 'which ringshard cannot store';
-      throw new Error(`it has ${kinds}, ${why}; --rdb-unknown-types skip loads the rest`);
+      throw new Error(`it has ${kinds}, which ringshard cannot store; --rdb-unknown-types skip loads the rest`);
     }
     const keys = records - duplicates;
     return { path, bytes, keys, duplicates, digest, aux, skipped, expired, ms: performance.now() - began };
@@ -121,7 +119,6 @@ export async function loadSnapshot(parts: LoadParts, options: LoadOptions): Prom
 
 /** Resolves to the number of libraries that were skipped. */
 async function loadLibraries(parts: LoadParts, options: LoadOptions, sources: readonly string[]): Promise<number> {
-  if (parts.level < UNITS_LEVEL) return sources.length;
   let skipped = 0;
   for (const source of sources) {
     const problem = await parts.libraries.restore(source);
@@ -135,11 +132,10 @@ async function loadLibraries(parts: LoadParts, options: LoadOptions, sources: re
 
 /** Like `loadLibraries`. A later release may have written a definition that this one refuses. */
 async function loadIndexes(parts: LoadParts, options: LoadOptions, sources: readonly Source[]): Promise<number> {
-  const { level, indexes } = parts;
+  const { indexes } = parts;
   const sent: Promise<void>[] = [];
   for (const source of sources.slice(0, INDEXES_MAX)) {
     try {
-      if (level < SEARCH_LEVEL) throw new Failure(`it needs feature level ${SEARCH_LEVEL}`);
       sent.push(indexes.add(parseDefinition(source)));
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
@@ -163,8 +159,11 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
   const { path, stream, now, bytesPerSecond = 0, onProgress = () => {}, signal } = options;
   const memory = reserveMemory();
   const task: LoadTask = { module, memory, path, stream, shards, databases, level, hashKey, now, bytesPerSecond };
-  const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: task });
-  const bytes = new Uint8Array(memory.buffer);
+  const worker = new Worker(new URL('./worker.js', import.meta.url), {
+    workerData: task,
+    resourceLimits: THREAD_LIMITS,
+  });
+  const bytes = new Uint8Array(bufferOf(memory));
   const bytesIn = ({ from, end }: Range) => bytes.subarray(from, end);
   const stop = () => worker.terminate();
   signal?.addEventListener('abort', stop);

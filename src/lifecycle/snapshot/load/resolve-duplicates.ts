@@ -5,7 +5,6 @@
 
 import { shardOfSlot, slotOf } from '../../../base/slots.js';
 import { readSharedState, STATE_FIELD } from '../../../consensus/apply/shared-state.js';
-import { CODEC_REQUESTS as COPY } from '../../../engine/layout/codec.js';
 import {
   SNAPSHOT_CAS,
   SNAPSHOT_DATABASE,
@@ -19,6 +18,7 @@ import type { Engine } from '../../../shards/wasm/engine.js';
 import type { Decoder } from '../rdb/decoder.js';
 import { Duplicates } from '../rdb/duplicates.js';
 import { fileRecords } from '../rdb/file-records.js';
+import { loneBuffer } from './lone-buffer.js';
 import type { LoadTask, Range } from './messages.js';
 
 /** Sends a record to a shard and resolves once it is stored. */
@@ -42,8 +42,9 @@ export async function resolveDuplicates(engine: Engine, task: LoadTask, records:
       const size = unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number;
       const shard = shardOfSlot(slotOf(keyAt(engine, at)), shards);
       // Send a copy, because the main thread builds a frame in the bytes around the record.
-      bytes.copyWithin(COPY, at, at + size);
-      await send(shard, { from: COPY, end: COPY + size }, value);
+      const copy = loneBuffer(engine, size);
+      bytes.copyWithin(copy, at, at + size);
+      await send(shard, { from: copy, end: copy + size }, value);
     }
   }
 }

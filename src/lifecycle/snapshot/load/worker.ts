@@ -6,16 +6,15 @@ import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { isBug } from '../../../base/is-bug.js';
 import { CODEC_OUTPUT } from '../../../engine/layout/codec.js';
 import { BytePipe } from '../../../rings/byte-pipe.js';
-import { WRAP_BYTES } from '../../../rings/messages/frames.js';
 import { Engine } from '../../../shards/wasm/engine.js';
+import { areaOf } from '../rdb/areas.js';
 import { Decoder, type ReadMore, type Step } from '../rdb/decoder.js';
+import { FRAME_GAP, loneBuffer } from './lone-buffer.js';
 import type { FromLoader, LoadTask, Range, ToLoader } from './messages.js';
 import { resolveDuplicates } from './resolve-duplicates.js';
 
 /** Small enough to go through a shard's ring in one frame. */
 const BUFFER_BYTES = 120 * 1024;
-/** Gap for the frame that the main thread builds around the records. Doubled to keep 8-byte alignment. */
-const FRAME_GAP = 2 * WRAP_BYTES;
 const BUFFER_STRIDE = BUFFER_BYTES + FRAME_GAP;
 /** Buffers that can be in flight, in addition to the one being filled for each shard. */
 const SPARE_BUFFERS = 12;
@@ -28,18 +27,20 @@ const post = (message: FromLoader) => port.postMessage(message);
 
 /** A pool of record buffers in the codec's memory. A buffer is reused once its shard has stored the records. */
 class BufferPool {
+  readonly #engine: Engine;
   readonly #free: number[];
   /** The single buffer for a record whose key or element name is too long for a normal one. */
-  readonly #large: number;
+  #large = 0;
   /** Maps the address of unacknowledged records to whether their buffer then returns to the pool. */
   readonly #inFlight = new Map<number, boolean>();
   #wake = () => {};
   /** Number of records whose key already existed on the shard. */
   replaced = 0;
 
-  constructor(count: number) {
-    this.#free = Array.from({ length: count }, (_, i) => CODEC_OUTPUT + FRAME_GAP + i * BUFFER_STRIDE);
-    this.#large = CODEC_OUTPUT + FRAME_GAP + count * BUFFER_STRIDE;
+  constructor(engine: Engine, count: number) {
+    this.#engine = engine;
+    const first = areaOf(engine, CODEC_OUTPUT, FRAME_GAP + count * BUFFER_STRIDE) + FRAME_GAP;
+    this.#free = Array.from({ length: count }, (_, i) => first + i * BUFFER_STRIDE);
     port.on('message', ([from, replaced]: ToLoader) => {
       this.replaced += replaced;
       if (this.#inFlight.get(from) === true) this.#free.push(from);
@@ -55,7 +56,10 @@ class BufferPool {
   async take(bytes: number): Promise<Range> {
     // Later records could overtake a large one, and the parts of a key must stay in order.
     while (this.#inFlight.has(this.#large)) await this.#nextAck();
-    if (bytes > BUFFER_BYTES) return { from: this.#large, end: this.#large + bytes };
+    if (bytes > BUFFER_BYTES) {
+      this.#large = loneBuffer(this.#engine, bytes);
+      return { from: this.#large, end: this.#large + bytes };
+    }
     while (this.#free.length === 0) await this.#nextAck();
     const from = this.#free.pop() as number;
     return { from, end: from + BUFFER_BYTES };
@@ -127,7 +131,7 @@ async function load(task: LoadTask): Promise<void> {
   engine.exports.setLevel(task.level);
   const decoder = new Decoder(engine, read, { shards, databases, hashKey, now });
   decoder.begin();
-  const buffers = new BufferPool(shards + SPARE_BUFFERS);
+  const buffers = new BufferPool(engine, shards + SPARE_BUFFERS);
   const open: Range[] = [];
   const swapBuffer = async (shard: number, bytes: number): Promise<void> => {
     if (bytes > BUFFER_BYTES) {

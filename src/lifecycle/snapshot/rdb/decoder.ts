@@ -5,7 +5,7 @@
 
 import {
   CODEC_INPUT,
-  CODEC_VALUE,
+  CODEC_STRING_MAX,
   DECODE_AUX,
   DECODE_DAMAGED,
   DECODE_DATABASE,
@@ -21,6 +21,7 @@ import {
 } from '../../../engine/layout/codec.js';
 import { RDB_VERSION_KNOWN } from '../../../engine/layout/rdb.js';
 import type { Engine, HashKey } from '../../../shards/wasm/engine.js';
+import { areaOf } from './areas.js';
 import { digestOf } from './digest.js';
 import { Refusals } from './refusals.js';
 import { countSkipped } from './types.js';
@@ -62,6 +63,8 @@ export type Step =
 
 /** Small enough to stay in the CPU cache until it has been decoded. */
 const READ_BYTES = 256 * 1024;
+/** The longest key with the longest value. */
+const INPUT_MAX = 2 * CODEC_STRING_MAX;
 const SIGNATURE_BYTES = 9;
 /** Valkey has had its own signature since 9.0. */
 const SIGNATURE = /^(?:REDIS(\d{4})|VALKEY(\d{3}))$/;
@@ -76,8 +79,8 @@ export class Decoder {
   readonly #aux: Record<string, Uint8Array> = {};
   readonly #refusals = new Refusals();
   /** The range of input that has been read but not decoded. */
-  #at = CODEC_INPUT;
-  #end = CODEC_INPUT;
+  #at = 0;
+  #end = 0;
   /** Offset in the file of `#end`. */
   #bytes = 0;
   #version = 0;
@@ -222,18 +225,20 @@ export class Decoder {
   #readMore(missing: number): boolean {
     const { bytes } = this.#engine;
     const left = this.#end - this.#at;
-    bytes.copyWithin(CODEC_INPUT, this.#at, this.#end);
-    this.#at = CODEC_INPUT;
-    this.#end = CODEC_INPUT + left;
-    const wanted = Math.min(this.#end + Math.max(missing, READ_BYTES), CODEC_VALUE);
-    const before = this.#end;
+    const most = Math.min(left + Math.max(missing, READ_BYTES), INPUT_MAX);
+    bytes.copyWithin(areaOf(this.#engine, CODEC_INPUT, left), this.#at, this.#end);
+    let length = left;
+    let read: number;
     do {
-      const read = this.#read(bytes.subarray(this.#end, wanted));
-      if (read === 0) break;
-      this.#end += read;
+      // The area grows with the bytes that arrive, since a damaged file may announce any number.
+      const room = Math.min(most, length + Math.max(length, READ_BYTES));
+      this.#at = areaOf(this.#engine, CODEC_INPUT, room, length);
+      read = this.#read(bytes.subarray(this.#at + length, this.#at + room));
+      length += read;
       this.#bytes += read;
-    } while (this.#end - before < missing);
-    return this.#end > before;
+    } while (read !== 0 && length - left < missing);
+    this.#end = this.#at + length;
+    return length > left;
   }
 
   #addAux(): void {

@@ -5,7 +5,7 @@
 
 import { BINS } from '../../../engine/layout/bins.js';
 import { CODEC_INPUT as INPUT, CODEC_OUTPUT as OUTPUT, CODEC_VALUE as VALUE } from '../../../engine/layout/codec.js';
-import { RDB_OUTPUT } from '../../../engine/layout/memory.js';
+import { RDB_OUTPUT, RDB_OUTPUT_SIZE } from '../../../engine/layout/memory.js';
 import {
   RDB_EOF,
   RDB_FUNCTION2,
@@ -24,6 +24,7 @@ import {
 import { copyBytes } from '../../../shards/wasm/copy.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import { COVERAGE_FIELD, KEYS_FIELD } from '../file.js';
+import { areaOf, putInArea } from './areas.js';
 import { digestOf } from './digest.js';
 
 /** Receives a chunk of the file, which is valid only during the call. With `position`, it replaces earlier bytes. */
@@ -45,6 +46,10 @@ const BLOB_HEADER = 8;
 const CHECKSUM_BYTES = 8;
 /** Output is collected up to this size, to save system calls. */
 const FLUSH_BYTES = 64 * 1024;
+/** Output beyond what follows from the input's size: the collected bytes, a shard's fragments, and small headers. */
+const OUTPUT_SLACK = FLUSH_BYTES + RDB_OUTPUT_SIZE + 4096;
+/** Records take at most twice their size when they are encoded (`encodeRecords`). This is on the safe side of that. */
+const RECORD_GROWTH = 3;
 
 /** The memory that holds records and their blobs. Records with nodes need an engine over it. */
 type RecordSource = Engine | Uint8Array;
@@ -62,8 +67,9 @@ export class Encoder {
   #countsBins = false;
   #libraries: readonly string[] = [];
   #fields: Readonly<Record<string, string | Uint8Array>> = {};
-  /** End of the collected output. It is flushed before a public method returns. */
-  #out = OUTPUT;
+  /** Start and end of the collected output. It is flushed before a public method returns. */
+  #start = 0;
+  #out = 0;
 
   /**
    * `engine` must have a memory that only the codec uses. Without `write`, only the digest is computed.
@@ -91,7 +97,7 @@ export class Encoder {
 
   /** Writes the signature and the aux fields. `ahead` milliseconds will be subtracted from expiry times. */
   begin(aux: Readonly<Record<string, string | Uint8Array>>, sizes: Iterable<DatabaseSize> = [], ahead = 0): void {
-    const { exports, bytes } = this.#engine;
+    const { exports } = this.#engine;
     exports.initCodec();
     exports.setCodecAhead(ahead);
     this.#ahead = ahead;
@@ -100,23 +106,26 @@ export class Encoder {
     if (this.#countsBins) exports.countCodecBins();
     for (const { database, keys, volatile } of sizes) exports.setDatabaseSize(database, keys, volatile);
     if (this.#write === undefined) return;
-    const signature = signatureOf(RDB_VERSION_WRITTEN);
-    bytes.set(signature, OUTPUT);
-    exports.addToCrc(OUTPUT, signature.length);
-    this.#emit(OUTPUT, OUTPUT + signature.length);
+    this.#emitBytes(signatureOf(RDB_VERSION_WRITTEN));
     for (const [name, value] of Object.entries(aux)) this.#aux(Buffer.from(name), Buffer.from(value));
   }
 
   #aux(name: Uint8Array, value: Uint8Array): void {
-    const { exports, bytes } = this.#engine;
-    bytes.set(name, INPUT);
-    bytes.set(value, VALUE);
-    this.#emit(OUTPUT, exports.encodeAux(INPUT, name.length, VALUE, value.length, OUTPUT) >>> 0);
+    const nameAt = putInArea(this.#engine, INPUT, name);
+    const valueAt = putInArea(this.#engine, VALUE, value);
+    const to = this.#outputFor(name.length + value.length);
+    this.#emit(to, this.#engine.exports.encodeAux(nameAt, name.length, valueAt, value.length, to) >>> 0);
+  }
+
+  /** Begins an empty output with room for the encoding of `bytes` of input. Returns its address. */
+  #outputFor(bytes: number): number {
+    this.#start = areaOf(this.#engine, OUTPUT, RECORD_GROWTH * bytes + OUTPUT_SLACK);
+    this.#out = this.#start;
+    return this.#start;
   }
 
   /** Writes the sources of the function libraries. Call at most once, before the first key. */
   addLibraries(sources: readonly string[]): void {
-    const { exports, bytes } = this.#engine;
     this.#libraries = sources;
     if (this.#write === undefined) return;
     for (const source of sources) {
@@ -125,9 +134,7 @@ export class Encoder {
         Buffer.from(source, 'latin1'),
       ]);
       record.writeUInt32BE(source.length, 2);
-      bytes.set(record, OUTPUT);
-      exports.addToCrc(OUTPUT, record.length);
-      this.#emit(OUTPUT, OUTPUT + record.length);
+      this.#emitBytes(record);
     }
   }
 
@@ -135,11 +142,13 @@ export class Encoder {
   add(source: RecordSource, from: number, end: number, check = (): void => {}): void {
     const { exports, bytes, unsigned } = this.#engine;
     const memory = ArrayBuffer.isView(source) ? source : source.bytes;
-    copyBytes(bytes, INPUT, memory, from, end - from);
-    const inputEnd = INPUT + end - from;
+    const input = areaOf(this.#engine, INPUT, end - from);
+    copyBytes(bytes, input, memory, from, end - from);
+    const inputEnd = input + end - from;
+    this.#outputFor(end - from);
     if (!ArrayBuffer.isView(source)) source.exports.beginNodes(from, end, this.#ahead, this.#write !== undefined);
-    for (let at = INPUT; at < inputEnd;) {
-      if (this.#write === undefined) exports.digestRecords(at, inputEnd);
+    for (let at = input; at < inputEnd;) {
+      if (this.#write === undefined) exports.digestRecords(at, inputEnd, this.#start);
       else this.#out = exports.encodeRecords(at, inputEnd, this.#out) >>> 0;
       at = exports.codecConsumed() >>> 0;
       if (at >= inputEnd) break;
@@ -156,27 +165,24 @@ export class Encoder {
 
   /** Encodes a key from all its parts, a record each. Not for streams. */
   addParts(parts: readonly Uint8Array[]): void {
-    const { exports, bytes } = this.#engine;
+    const { exports } = this.#engine;
+    for (const part of parts) exports.countPart(putInArea(this.#engine, INPUT, part));
     for (const part of parts) {
-      bytes.set(part, INPUT);
-      exports.countPart(INPUT);
-    }
-    for (const part of parts) {
-      bytes.set(part, INPUT);
-      this.#emit(OUTPUT, exports.encodePart(INPUT, OUTPUT) >>> 0);
+      const to = this.#outputFor(part.length);
+      this.#emit(to, exports.encodePart(putInArea(this.#engine, INPUT, part), to) >>> 0);
     }
   }
 
   #fetchFragments(shard: Engine): void {
-    if (this.#out - OUTPUT >= FLUSH_BYTES) this.#flush();
+    if (this.#out - this.#start >= FLUSH_BYTES) this.#flush();
     const end = shard.exports.encodeNodes();
     this.#engine.bytes.set(shard.bytes.subarray(RDB_OUTPUT, end), RDB_OUTPUT);
     this.#engine.exports.setFragments(end);
   }
 
   #flush(): void {
-    this.#emit(OUTPUT, this.#out);
-    this.#out = OUTPUT;
+    this.#emit(this.#start, this.#out);
+    this.#out = this.#start;
   }
 
   #addBlob(source: Uint8Array, record: number): void {
@@ -185,30 +191,38 @@ export class Encoder {
     const keyEnd = (exports.recordKey(record) >>> 0) + (unsigned[(record + SNAPSHOT_KEY_BYTES) >> 2] as number);
     const value = new DataView(bytes.buffer).getUint32(keyEnd, true) + BLOB_HEADER;
     const length = unsigned[(record + SNAPSHOT_VALUE_BYTES) >> 2] as number;
+    const headBytes = keyEnd - record;
     if (((bytes[record + SNAPSHOT_FLAGS] as number) & SNAPSHOT_COMPRESSED) !== 0) {
       const stored = new DataView(source.buffer, source.byteOffset).getUint32(value - BLOB_HEADER, true);
-      copyBytes(bytes, VALUE, source, value, stored);
-      this.#emit(OUTPUT, exports.encodeCompressed(record, VALUE, OUTPUT, this.#write !== undefined) >>> 0);
+      const to = this.#outputFor(headBytes + stored);
+      const copy = this.#copyValue(source, value, stored);
+      this.#emit(to, exports.encodeCompressed(record, copy, to, this.#write !== undefined) >>> 0);
     } else if (this.#write !== undefined && length <= LONG_BYTES) {
-      copyBytes(bytes, VALUE, source, value, length);
-      this.#emit(OUTPUT, exports.encodeWith(record, VALUE, OUTPUT) >>> 0);
+      const to = this.#outputFor(headBytes + length);
+      this.#emit(to, exports.encodeWith(record, this.#copyValue(source, value, length), to) >>> 0);
     } else {
       this.#addLong(record, source.subarray(value, value + length));
     }
   }
 
+  #copyValue(source: Uint8Array, start: number, length: number): number {
+    const copy = areaOf(this.#engine, VALUE, length);
+    copyBytes(this.#engine.bytes, copy, source, start, length);
+    return copy;
+  }
+
   #addLong(record: number, value: Uint8Array): void {
-    const { exports, bytes } = this.#engine;
-    if (this.#write !== undefined) this.#emit(OUTPUT, exports.encodeLong(record, OUTPUT) >>> 0);
+    const { exports } = this.#engine;
+    if (this.#write !== undefined) this.#emit(this.#start, exports.encodeLong(record, this.#start) >>> 0);
     exports.digestLong(record);
     // An empty value also needs one chunk, because the last chunk is what counts the key.
     for (let at = 0; at === 0 || at < value.length; at += LONG_BYTES) {
       const chunk = value.subarray(at, at + LONG_BYTES);
-      copyBytes(bytes, VALUE, chunk, 0, chunk.length);
-      exports.digestPiece(VALUE, chunk.length, at + chunk.length === value.length ? 1 : 0);
+      const copy = this.#copyValue(chunk, 0, chunk.length);
+      exports.digestPiece(copy, chunk.length, at + chunk.length === value.length ? 1 : 0);
       if (this.#write === undefined) continue;
-      exports.addToCrc(VALUE, chunk.length);
-      this.#emit(VALUE, VALUE + chunk.length);
+      exports.addToCrc(copy, chunk.length);
+      this.#emit(copy, copy + chunk.length);
     }
   }
 
@@ -226,20 +240,27 @@ export class Encoder {
     const { exports, bytes } = this.#engine;
     const version = Math.max(exports.codecVersion(), this.#libraries.length === 0 ? 0 : RDB_VERSION_FUNCTIONS);
     if (version !== RDB_VERSION_WRITTEN && this.#maySeek) this.#raiseVersion(version);
-    bytes[OUTPUT] = RDB_EOF;
-    exports.addToCrc(OUTPUT, 1);
-    new DataView(bytes.buffer).setBigUint64(OUTPUT + 1, exports.codecCrc(), true);
-    this.#emit(OUTPUT, OUTPUT + 1 + CHECKSUM_BYTES);
+    const to = this.#outputFor(0);
+    bytes[to] = RDB_EOF;
+    exports.addToCrc(to, 1);
+    this.#engine.view.setBigUint64(to + 1, exports.codecCrc(), true);
+    this.#emit(to, to + 1 + CHECKSUM_BYTES);
   }
 
   /** Rewrites the signature: which version the keys need is known only after the last. */
   #raiseVersion(version: number): void {
-    const { exports, bytes } = this.#engine;
     const signature = signatureOf(version);
     const difference = signatureOf(RDB_VERSION_WRITTEN).map((byte, i) => byte ^ (signature[i] as number));
-    bytes.set(difference, OUTPUT);
-    exports.amendCrc(OUTPUT, signature.length, this.#bytes - signature.length);
+    const at = putInArea(this.#engine, OUTPUT, difference);
+    this.#engine.exports.amendCrc(at, signature.length, this.#bytes - signature.length);
     this.#write?.(signature, 0);
+  }
+
+  /** Writes bytes that are encoded already. */
+  #emitBytes(bytes: Uint8Array): void {
+    const at = putInArea(this.#engine, OUTPUT, bytes);
+    this.#engine.exports.addToCrc(at, bytes.length);
+    this.#emit(at, at + bytes.length);
   }
 
   #emit(from: number, end: number): void {

@@ -3,6 +3,7 @@ import { closeSync, openSync, readSync } from 'node:fs';
 import { CODEC_OUTPUT } from '../../../engine/layout/codec.js';
 import { SNAPSHOT_KEY_BYTES, SNAPSHOT_SIZE } from '../../../engine/layout/snapshot.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
+import { areaOf } from './areas.js';
 import { Decoder, type DecoderOptions, type ReadMore } from './decoder.js';
 
 const BUFFER_BYTES = 64 * 1024;
@@ -48,9 +49,13 @@ function readerOf(file: Buffer): ReadMore {
 
 function* decode(engine: Engine, read: ReadMore, settings: Settings): Generator<[FileRecords, Decoder]> {
   const decoder = new Decoder(engine, read, { ...settings, shards: 1, databases: DATABASES, hashKey: [0n, 0n] });
-  const from = CODEC_OUTPUT;
+  const newBuffer = (bytes: number): number => {
+    const start = areaOf(engine, CODEC_OUTPUT, bytes);
+    decoder.setBuffer(0, start, start + bytes);
+    return start;
+  };
   decoder.begin();
-  decoder.setBuffer(0, from, from + BUFFER_BYTES);
+  let from = newBuffer(BUFFER_BYTES);
   for (let step = decoder.next(); ; step = decoder.next()) {
     if (step.type === 'size') continue;
     // Buffered records go before a long one, to keep file order.
@@ -58,11 +63,11 @@ function* decode(engine: Engine, read: ReadMore, settings: Settings): Generator<
     if (step.type === 'long') {
       const value = { from: step.value, end: step.value + step.valueBytes };
       yield [{ from: step.record, end: step.record + step.recordBytes, value }, decoder];
-      decoder.setBuffer(0, from, from + BUFFER_BYTES);
+      from = newBuffer(BUFFER_BYTES);
       continue;
     }
     if (step.type === 'end') return;
-    decoder.setBuffer(0, from, from + Math.max(step.bytes, BUFFER_BYTES));
+    from = newBuffer(Math.max(step.bytes, BUFFER_BYTES));
   }
 }
 

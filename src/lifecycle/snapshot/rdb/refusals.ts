@@ -14,8 +14,7 @@ export class Refusals {
   readonly #byReason = new Map<number, { count: number; keys: string[] }>();
 
   add(reason: number, key: Uint8Array): void {
-    const entry = this.#byReason.get(reason) ?? { count: 0, keys: [] };
-    this.#byReason.set(reason, entry);
+    const entry = this.#byReason.getOrInsertComputed(reason, () => ({ count: 0, keys: [] }));
     entry.count++;
     if (entry.count > KEYS_SHOWN) entry.keys[KEYS_SHOWN] = '...';
     else entry.keys.push(JSON.stringify(Buffer.from(key.subarray(0, BYTES_SHOWN)).toString()));

@@ -5,6 +5,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
 import type { Cut } from '../../../acceptor/persistence.js';
 import { temporaryName } from '../../../base/files/new-file.js';
+import { sumOf } from '../../../base/sum.js';
 import { commandId } from '../../../config/commands/table.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { TakenSnapshot } from '../file.js';
@@ -79,7 +80,7 @@ export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Prom
     const made = await cut([snapshot, ...shares].map((n) => Buffer.from(String(n))));
     thread.begin({ ...made, aux: { ...aux, ...made.aux } });
     const { bytes, keys, digest } = await done;
-    const unfound = sum(engines, ({ exports }) => exports.snapshotUnfound() >>> 0);
+    const unfound = sumOf(engines, ({ exports }) => exports.snapshotUnfound() >>> 0);
     return { path: path ?? '', bytes, keys, digest, ms: performance.now() - began, unfound };
   } catch (error) {
     await thread.end();
@@ -103,12 +104,8 @@ export function assertBegun(replies: readonly { readonly payload: Buffer }[]): v
 function sizesOf({ engines, databases }: SaveParts): DatabaseSize[] {
   const sizes = Array.from({ length: databases }, (_, database) => ({
     database,
-    keys: sum(engines, ({ exports }) => exports.keysIn(database) >>> 0),
-    volatile: sum(engines, ({ exports }) => exports.volatileKeysIn(database) >>> 0),
+    keys: sumOf(engines, ({ exports }) => exports.keysIn(database) >>> 0),
+    volatile: sumOf(engines, ({ exports }) => exports.volatileKeysIn(database) >>> 0),
   }));
   return sizes.filter(({ keys }) => keys !== 0);
-}
-
-function sum(engines: readonly Engine[], of: (engine: Engine) => number): number {
-  return engines.reduce((total, engine) => total + of(engine), 0);
 }

@@ -21,6 +21,8 @@ export interface SavesOptions {
   readonly extraBytes: () => { readonly peak: number; readonly now: number };
   /** The save points (option `save`). */
   readonly points: () => readonly (readonly [seconds: number, changes: number])[];
+  /** Whether a log has the writes, and so makes a flush durable. */
+  readonly hasLog: () => boolean;
   readonly log: {
     notice(message: string, fields?: Readonly<Record<string, unknown>>): void;
     warning(message: string, fields?: Readonly<Record<string, unknown>>): void;
@@ -44,7 +46,9 @@ export class Saves implements Saving {
   #current: Current | undefined;
   #changesSaved: number;
   #lastAttempt = 0;
-  #emptied: Promise<void> = Promise.resolve();
+  #flushSaved: Promise<void> = Promise.resolve();
+  /** The calls of `replacing` that have not ended. */
+  #replacements = 0;
   /** True during the final save at shutdown. */
   #isLast = false;
   /** When the last successful save finished, in milliseconds since 1970. Initially the server's start time. */
@@ -137,7 +141,7 @@ export class Saves implements Saving {
 
   /** Starts a save if a save point is due. Call periodically. */
   review(): void {
-    if (this.#current !== undefined) return;
+    if (this.#current !== undefined || this.#replacements !== 0) return;
     const { points, now, log } = this.#options;
     const { unsaved } = this;
     if (unsaved === 0 || (!this.isOk && now() - this.#lastAttempt < RETRY_MS)) return;
@@ -152,9 +156,10 @@ export class Saves implements Saving {
    * Called after a client has flushed all data. If there are save points, saves at once so that a crash cannot bring
    * the data back. Resolves when that save has succeeded or failed.
    */
-  emptied(): Promise<void> {
-    if (this.#options.points().length === 0) return Promise.resolve();
-    this.#emptied = this.#emptied.then(async () => {
+  afterFlush(): Promise<void> {
+    const { points, hasLog } = this.#options;
+    if (points().length === 0 || hasLog() || this.#replacements !== 0) return Promise.resolve();
+    this.#flushSaved = this.#flushSaved.then(async () => {
       // A running save may have started before the flush.
       while (this.#current !== undefined && !this.#isLast) {
         this.abort();
@@ -163,7 +168,20 @@ export class Saves implements Saving {
       // The final save at shutdown covers the flush.
       if (!this.#isLast) await this.save().catch(() => {});
     });
-    return this.#emptied;
+    return this.#flushSaved;
+  }
+
+  /** Runs a flush and the writes that fill the server again, and saves only then: a crash leaves the old data or the new. */
+  async replacing(replace: () => Promise<void>): Promise<void> {
+    this.#replacements++;
+    try {
+      // A save that has begun may not have taken its snapshot yet.
+      while (this.#current !== undefined) await this.#current.ended;
+      await replace();
+    } finally {
+      this.#replacements--;
+      await this.afterFlush();
+    }
   }
 
   /** Aborts the running save. Returns whether there was one. */

@@ -22,7 +22,7 @@ export class ShardChunks {
     this.#open = engines.map((engine, shard) => ({
       shard,
       engine,
-      receiver: new SnapshotReceiver(engine.memory, snapshot),
+      receiver: new SnapshotReceiver(engine, snapshot),
     }));
   }
 

@@ -5,6 +5,7 @@
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import type { Logger } from '../../../base/logger/index.js';
+import { THREAD_LIMITS } from '../../../base/system/thread-limits.js';
 import { SnapshotError } from '../file.js';
 import type { FromSnapshot, Progress, RegisterPages, SaveTask, ToSnapshot } from './messages.js';
 
@@ -44,7 +45,11 @@ export class SnapshotThread {
     if (this.#worker !== undefined) return this.#worker;
     const { port1, port2 } = new MessageChannel();
     const workerData = { answers: port2 };
-    const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData, transferList: [port2] });
+    const worker = new Worker(new URL('./worker.js', import.meta.url), {
+      workerData,
+      transferList: [port2],
+      resourceLimits: THREAD_LIMITS,
+    });
     this.#worker = worker;
     this.#answers = port1;
     // A thread that has been replaced must not fail the next snapshot.
@@ -67,10 +72,7 @@ export class SnapshotThread {
   /** Begins a snapshot; one at a time. */
   write(task: SaveTask, onProgress: (progress: Progress) => void, pages?: RegisterPages): Writing {
     const worker = this.start();
-    let isReady = () => {};
-    const ready = new Promise<void>((resolve) => {
-      isReady = resolve;
-    });
+    const { promise: ready, resolve: isReady } = Promise.withResolvers<void>();
     const answers = this.#answers;
     const answer = (page: string | Error): void => answers?.postMessage(page);
     const done = new Promise<Done>((resolve, reject) => {

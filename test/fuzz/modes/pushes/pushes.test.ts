@@ -1,31 +1,27 @@
 /** No push lands inside a reply, in any mode. unit/acceptor/connection/pushes.test.ts has the cases with exact timing. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { it } from 'vitest';
-// @ts-expect-error scripts are plain JavaScript
-import { programOf } from '../../../../scripts/ci/node-versions.mjs';
 import { Cluster } from '../../../support/cluster/cluster.js';
 import { Groups } from '../../../support/groups.js';
 import { ifThorough, SEED, sized } from '../../../support/seed.js';
-import type { Launch, Options } from '../../../support/server-process.js';
+import type { Options } from '../../../support/server-process.js';
 import { useServers } from '../../../support/servers.js';
 import { playPushes } from './play.js';
 
 /** Only a hung run takes this long, even on a busy machine. */
 const HANGING_MS = 600_000;
 const LOG = { appendonly: 'yes' };
-const THREADS = { 'io-threads': 2, 'io-threads-min-clients': 0 };
-/** I/O threads need this Node.js. */
-const NEW: string = programOf(26);
+const THREADS = { 'io-threads': 2 };
 /** A stall of the machine must cause no time-out. */
 const PATIENT = { 'cluster-write-timeout': 60_000 };
 const servers = useServers();
 
-async function single(options: Options, launch?: Launch): Promise<number> {
+async function single(options: Options): Promise<number> {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-pushes-'));
   servers.later(() => rmSync(dir, { recursive: true, force: true }));
-  return (await servers.start({ dir, ...options }, launch)).port;
+  return (await servers.start({ dir, ...options })).port;
 }
 
 async function follower(shards: number): Promise<number> {
@@ -45,13 +41,12 @@ interface Mode {
   /** Returns the port. */
   readonly start: () => Promise<number>;
   readonly hasGroups?: boolean;
-  readonly isSkipped?: boolean;
 }
 
 const MODES: Mode[] = [
   { name: 'no log', start: () => single({}) },
   { name: 'a log and shards', start: () => single({ ...LOG, shards: 2 }) },
-  { name: 'I/O threads', start: () => single({ ...THREADS, shards: 2 }, { node: NEW }), isSkipped: !existsSync(NEW) },
+  { name: 'I/O threads', start: () => single({ ...THREADS, shards: 2 }) },
   { name: 'two groups', start: () => forwarder(1), hasGroups: true },
   ...ifThorough<Mode>(
     { name: 'shards', start: () => single({ shards: 4 }) },
@@ -64,8 +59,8 @@ const MODES: Mode[] = [
   ),
 ];
 
-for (const [i, { name, start, hasGroups = false, isSkipped }] of MODES.entries()) {
-  it.skipIf(isSkipped)(`pushes stay between replies: ${name}`, { timeout: HANGING_MS }, async () => {
+for (const [i, { name, start, hasGroups = false }] of MODES.entries()) {
+  it(`pushes stay between replies: ${name}`, { timeout: HANGING_MS }, async () => {
     await playPushes(await start(), SEED * 100 + i, sized(3), hasGroups).catch((cause) => {
       const command = `SEED=${SEED} npm test -- test/fuzz/modes/pushes -t ': ${name}$'`;
       throw new Error(`repeat the requests, though not their timing, with: ${command}`, { cause });

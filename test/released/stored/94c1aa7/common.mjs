@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { memcached, withClient } from '../0f55244/common.mjs';
 import { contentsOf as keysOf } from '../261ea48/common.mjs';
 
-export { Client, differences, Fatal, memcached, sha1, start, until, withClient } from '../0f55244/common.mjs';
+import { differences as exactDifferences } from '../0f55244/common.mjs';
+export { Client, Fatal, memcached, sha1, start, until, withClient } from '../0f55244/common.mjs';
 export { cli, range, urlOf } from '../261ea48/common.mjs';
 
 const LOG = '--log-segment-size 1mb --log-keep-size 0 --cluster-write-timeout 30000';
@@ -70,3 +71,8 @@ export async function contentsOf(node) {
   });
   return all;
 }
+
+/** That release ranked text by counting words, which orders the documents of this search otherwise than BM25 does. */
+const RERANKED = `search ${BOOKS} run`;
+const unranked = (all) => (RERANKED in all ? { ...all, [RERANKED]: all[RERANKED].split(' ').sort() } : all);
+export const differences = (expected, found) => exactDifferences(unranked(expected), unranked(found));

@@ -21,7 +21,7 @@ function setUp(room: number): void {
   framed = [];
   take = ({ length }) => length;
   kept = new PendingInput({
-    readBuffer,
+    input: { readBuffer },
     order: new ArrivalOrder(),
     readAhead: { total: { bytes: 0 }, hasRoom: () => false },
     frame: (from, length) => {

@@ -37,7 +37,8 @@ class FakePort {
       this.single = on;
     },
   };
-  readonly engine = { unsigned: this.unsigned, bytes: new Uint8Array(this.unsigned.buffer), exports: this.exports };
+  readonly #views = { unsigned: this.unsigned, bytes: new Uint8Array(this.unsigned.buffer) };
+  readonly engine = { ...this.#views, low: this.#views, exports: this.exports };
   readonly meter = { execute: (at: number, end: number, area: number) => this.#execute(at, end, area) };
 
   #execute(start: number, end: number, area: number): number {

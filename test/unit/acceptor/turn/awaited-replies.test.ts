@@ -18,7 +18,7 @@ beforeEach(() => {
   hasWork = false;
   const words = new Int32Array(new SharedArrayBuffer(DOORBELL + 8));
   awaited = new AwaitedReplies({
-    engine: { words } as Engine,
+    engine: { low: { words }, follow: (attach: () => void) => attach() } as Engine,
     hasWork: () => hasWork,
     rung: () => events.push('rung'),
     found: () => events.push('found'),

@@ -118,13 +118,10 @@ it('stops reading at the limit of one client', async () => {
   }
 });
 
-it.each([
-  ['a link', 1],
-  ['a client', 0],
-])('does not read further for each blocking command of %s', async (_, hops) => {
+it('does not read further for each blocking command of a link', async () => {
   const stack = new Stack({ shards: 3, dispatch: 'ring' });
   const client = stack.connect();
-  client.connection.becomeLink(hops, false);
+  client.connection.becomeLink(1, false);
   // Behind a request in flight, the connection already waits when BLPOP begins to watch it.
   const pair = Buffer.concat([request('GET', 'a'), request('BLPOP', 'list', 0)]);
   client.send(Buffer.concat(Array(50_000).fill(pair)));

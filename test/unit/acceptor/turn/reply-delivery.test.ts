@@ -54,7 +54,12 @@ beforeEach(() => {
     unsigned: new Uint32Array(bytes.buffer),
     halves: new Uint16Array(bytes.buffer),
   };
-  const port = { shard: 0, epoch: 0, engine, releaseBlob: (blob: number) => unread.push(blob) } as unknown as ShardPort;
+  const port = {
+    shard: 0,
+    epoch: 0,
+    engine: { ...engine, low: engine },
+    releaseBlob: (blob: number) => unread.push(blob),
+  } as unknown as ShardPort;
   deliver = (exchange, text, { connection = CLIENT, count = 1, last = true, blob = 0 } = {}) => {
     bytes.writeUInt32LE(connection, RECORD + REPLY_CONNECTION);
     bytes.writeUInt32LE(exchange, RECORD + REPLY_EXCHANGE);

@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { closeSync, constants, mkdtempSync, openSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { closeSync, constants, mkdtempSync, openSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -72,7 +72,7 @@ describe('a log file', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  it('is appended to, and reopened after rotation', () => {
+  it('is appended to, and follows a rotation without being told', () => {
     const file = join(folder, 'x.log');
     const earlier = new Logger({ file });
     earlier.notice('one');
@@ -81,11 +81,13 @@ describe('a log file', () => {
     logger.notice('two');
     renameSync(file, `${file}.1`);
     logger.notice('three');
-    logger.reopen();
+    // As with logrotate's `create`.
+    renameSync(file, `${file}.2`);
+    writeFileSync(file, '');
     logger.notice('four');
     logger.close();
     const messages = (path: string) => [...readFileSync(path, 'utf8').matchAll(/\* (\w+)\n/g)].map((match) => match[1]);
-    expect([messages(`${file}.1`), messages(file)]).toEqual([['one', 'two', 'three'], ['four']]);
+    expect([`${file}.1`, `${file}.2`, file].map(messages)).toEqual([['one', 'two'], ['three'], ['four']]);
   });
 
   it('throws if it cannot be opened', () => {

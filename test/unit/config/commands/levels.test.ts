@@ -17,6 +17,7 @@ const LEVELS = [
   { level: 8, last: 'json.debug|memory', digest: '14ae75b06f93e0fc' },
   { level: 9, last: 'ft.info', digest: '0c8c0595992903db' },
   { level: 10, last: 'ft.info', digest: '0c8c0595992903db' },
+  { level: 11, last: 'ft.info', digest: '0c8c0595992903db' },
 ];
 
 it('a released level keeps its commands: open a new level for new ones (docs/contribute/adding-a-command.md)', () => {

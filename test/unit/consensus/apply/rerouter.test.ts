@@ -13,7 +13,8 @@ import {
 import { EntryWriter } from '../../../../src/rings/messages/entry-writer.js';
 import { eachBatch, readFrame, writeBatch } from '../../../../src/rings/messages/frames.js';
 import { readLocalChange } from '../../../../src/rings/messages/local-change.js';
-import { Engine, reserveMemory } from '../../../../src/shards/wasm/engine.js';
+import { Engine } from '../../../../src/shards/wasm/engine.js';
+import { reserveMemory } from '../../../../src/shards/wasm/memory.js';
 import { writeTables } from '../../../../src/shards/wasm/tables.js';
 import { compileEngine } from '../../../support/engine.js';
 

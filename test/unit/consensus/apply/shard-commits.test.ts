@@ -14,7 +14,8 @@ import { MARK_SIZE } from '../../../../src/rings/messages/commit.js';
 import { writeBatch } from '../../../../src/rings/messages/frames.js';
 import { RingConsumer } from '../../../../src/rings/ring.js';
 import { commitRing, commitsDone, DOORBELL } from '../../../../src/rings/shard-rings.js';
-import { Engine, reserveMemory } from '../../../../src/shards/wasm/engine.js';
+import { Engine } from '../../../../src/shards/wasm/engine.js';
+import { reserveMemory } from '../../../../src/shards/wasm/memory.js';
 
 const PAGES = 64 * 1024;
 const MEMORY_NUMBER = 2;

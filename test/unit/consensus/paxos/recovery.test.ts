@@ -1,6 +1,6 @@
 /** `cluster recover` for the leaderless database, with a stand-in for the Raft log. */
 import { expect, it } from 'vitest';
-import { LEADERLESS_LEVEL } from '../../../../src/config/commands/levels.js';
+import { LOWEST_LEVEL } from '../../../../src/config/commands/levels.js';
 import { applyAcceptors } from '../../../../src/consensus/apply/acceptors.js';
 import { Membership, type MembershipParts } from '../../../../src/consensus/leaderless/membership.js';
 import { PaxosGroup } from '../../../support/paxos-group.js';
@@ -20,7 +20,7 @@ function afterLoss(leader: string) {
     database: 15,
     node: group.node(leader),
     raft: { role: 'leader', leader, status: { membership: WANTED, isMembershipCommitted: true } },
-    applied: () => ({ level: LEADERLESS_LEVEL, acceptors: undefined }),
+    applied: () => ({ level: LOWEST_LEVEL, acceptors: undefined }),
     propose: (data: Uint8Array) => {
       group.configuration = applyAcceptors(undefined, data).configuration;
       return true;

@@ -16,8 +16,8 @@ const OWN = {
   from: 'b',
   address: 'hostb:7001',
   client: { host: 'hostb', port: 6379, tlsPort: 0, hostname: '' },
-  level: 2,
-  maxLevel: 3,
+  level: 11,
+  maxLevel: 12,
 };
 const HELLO: Hello = {
   cluster: 'c1',
@@ -26,12 +26,15 @@ const HELLO: Hello = {
   address: '[::1]:7000',
   client: { host: 'fe80::1', port: 6379, tlsPort: 6380, hostname: 'a.example' },
   isOwnWish: true,
-  level: 2,
-  maxLevel: 3,
+  level: 11,
+  maxLevel: 12,
 };
 
-/** A hello from a release without the TLS port. */
-const OLD = { ...HELLO, client: '[fe80::1]:6379' };
+/** As release 0.5.0 sends it. */
+const SENT = {
+  ...{ ...HELLO, client: '[fe80::1]:6379', clientTlsPort: 6380, clientHostname: 'a.example' },
+  ...{ answers: true, streams: true, withdraws: true, compressesLong: true },
+};
 
 describe('the handshake', () => {
   it('round-trips a hello', () => {
@@ -39,13 +42,10 @@ describe('the handshake', () => {
     expect(readHello(frame?.body as Uint8Array)).toEqual(HELLO);
   });
 
-  it('is compatible with earlier releases in both directions', () => {
-    const [frame] = readFrames(framesOf((batch) => addFrame(batch, 1, encodeHello(HELLO))));
-    expect(JSON.parse(Buffer.from(frame?.body as Uint8Array).toString())).toMatchObject(OLD);
-    expect(readHello(Buffer.from(JSON.stringify(OLD)))).toEqual({
-      ...HELLO,
-      client: { host: 'fe80::1', port: 6379, tlsPort: 0, hostname: '' },
-    });
+  it('is that of release 0.5.0, and tells an earlier one', () => {
+    expect(JSON.parse(Buffer.from(encodeHello(HELLO)).toString())).toEqual(SENT);
+    const earlier = readHello(Buffer.from(JSON.stringify({ ...SENT, compressesLong: undefined })));
+    expect(problemWith(earlier, { own: OWN })).toMatch(/^node a runs a release before 0.5.0: upgrade all nodes/);
   });
 
   it('accepts a matching hello', () => {
@@ -81,17 +81,18 @@ describe('the handshake', () => {
     [{ from: 'b' }, undefined, 'there are two nodes with the id b'],
     [{ to: 'c' }, undefined, 'node a expects node c where node b is'],
     [{}, 'c', 'node a is where node c should be'],
-    [{ level: 1, maxLevel: 2 }, undefined, undefined],
-    [{ level: 3, maxLevel: 9 }, undefined, undefined],
+    [{ level: 1, maxLevel: 11 }, undefined, undefined],
+    [{ level: 12, maxLevel: 19 }, undefined, undefined],
+    [{ level: 9, maxLevel: 9 }, undefined, 'node a has max-feature-level 9: remove that option'],
     [
-      { level: 1, maxLevel: 1 },
+      { level: 1, maxLevel: 10 },
       undefined,
-      'the cluster is at feature level 2, but node a supports only level 1: upgrade that node, or raise its max-feature-level',
+      'the cluster is at feature level 11, but node a supports only level 10: upgrade that node, or raise its max-feature-level',
     ],
     [
-      { level: 4, maxLevel: 4 },
+      { level: 13, maxLevel: 13 },
       undefined,
-      'the cluster is at feature level 4, but node b supports only level 3: upgrade that node, or raise its max-feature-level',
+      'the cluster is at feature level 13, but node b supports only level 12: upgrade that node, or raise its max-feature-level',
     ],
   ])('refuses %j', (change, expected, problem) => {
     expect(problemWith({ ...HELLO, ...change }, { own: OWN }, expected)).toBe(problem);
@@ -101,16 +102,16 @@ describe('the handshake', () => {
     ['no JSON', '{'],
     ['nothing', 'null'],
     ['a number', '5'],
-    ['no id', JSON.stringify({ ...OLD, from: '' })],
-    ['an id with a blank', JSON.stringify({ ...OLD, to: 'a b' })],
-    ['no cluster', JSON.stringify({ ...OLD, cluster: undefined })],
-    ['a line break in the cluster name', JSON.stringify({ ...OLD, cluster: 'a\nb' })],
-    ['no address', JSON.stringify({ ...OLD, address: 'host' })],
-    ['an invalid client address', JSON.stringify({ ...OLD, client: 'a b' })],
-    ['an invalid client port', JSON.stringify({ ...OLD, clientTlsPort: '6380' })],
-    ['an invalid isOwnWish', JSON.stringify({ ...OLD, isOwnWish: 1 })],
-    ['no level', JSON.stringify({ ...OLD, level: '2' })],
-    ['no highest level', JSON.stringify({ ...OLD, maxLevel: 0 })],
+    ['no id', JSON.stringify({ ...SENT, from: '' })],
+    ['an id with a blank', JSON.stringify({ ...SENT, to: 'a b' })],
+    ['no cluster', JSON.stringify({ ...SENT, cluster: undefined })],
+    ['a line break in the cluster name', JSON.stringify({ ...SENT, cluster: 'a\nb' })],
+    ['no address', JSON.stringify({ ...SENT, address: 'host' })],
+    ['an invalid client address', JSON.stringify({ ...SENT, client: 'a b' })],
+    ['an invalid client port', JSON.stringify({ ...SENT, clientTlsPort: '6380' })],
+    ['an invalid isOwnWish', JSON.stringify({ ...SENT, isOwnWish: 1 })],
+    ['no level', JSON.stringify({ ...SENT, level: '2' })],
+    ['no highest level', JSON.stringify({ ...SENT, maxLevel: 0 })],
   ])('rejects a hello with %s', (_, text) => {
     expect(() => readHello(Buffer.from(text))).toThrow(Malformed);
   });

@@ -1,11 +1,12 @@
 /** The tick entries of a leader. */
 import { expect, it } from 'vitest';
 import { SteadyClock } from '../../../../src/base/steady-clock.js';
-import { IDLE_LOG_LEVEL } from '../../../../src/config/commands/levels.js';
+import { LOWEST_LEVEL } from '../../../../src/config/commands/levels.js';
 import { Proposer, type ProposerParts } from '../../../../src/consensus/propose/proposer.js';
 import { Uncommitted } from '../../../../src/consensus/propose/uncommitted.js';
 
-function leader(level = IDLE_LOG_LEVEL) {
+function leader() {
+  const level = LOWEST_LEVEL;
   const time = { monotonic: 0, wallOffset: 1e12 };
   const monotonic = () => time.monotonic;
   const clock = new SteadyClock({ monotonic, system: () => time.monotonic + time.wallOffset, publish: () => {} });
@@ -78,8 +79,4 @@ it('ticks while the wall clock is behind, if a key has a TTL', () => {
   expect(entriesIn(10)).toBe(0);
   shard.nextExpiry = clock.now() + 1e9;
   expect(entriesIn(10)).toBe(10);
-});
-
-it('ticks once a second for older releases, which get the time only from entries', () => {
-  expect(leader(IDLE_LOG_LEVEL - 1).entriesIn(10)).toBe(10);
 });

@@ -1,8 +1,8 @@
 /** The write quorum as part of the membership, and the decisions that surround a change of it. */
 import { expect, it } from 'vitest';
-import { GROUPS_LEVEL } from '../../../../src/config/commands/levels.js';
+import { LOWEST_LEVEL } from '../../../../src/config/commands/levels.js';
 import { AdminJobs } from '../../../../src/consensus/group/admin.js';
-import { ConfiguredQuorum } from '../../../../src/consensus/group/write-quorum.js';
+import { ConfiguredQuorum, problemWithRemoval } from '../../../../src/consensus/group/write-quorum.js';
 import { ENTRY_EMPTY, type Membership } from '../../../../src/consensus/raft/entry.js';
 import {
   changeMembership,
@@ -120,7 +120,7 @@ it.each([FOUR, TWO_OF_FOUR])('tells a readmitted node how much log it needs, wit
   const { run, nodes } = groupOf(membership);
   const [a] = nodes;
   const { lastIndex, term } = a.status;
-  const jobs = new AdminJobs(a, ALONE, () => GROUPS_LEVEL);
+  const jobs = new AdminJobs(a, ALONE, () => LOWEST_LEVEL);
   const outcomes: AdminOutcome[] = [];
   jobs.begin({ action: 'readmit', id: 'd' }, 0, (outcome) => outcomes.push(outcome));
   for (let now = 0; now < 3; now++) {
@@ -130,16 +130,33 @@ it.each([FOUR, TWO_OF_FOUR])('tells a readmitted node how much log it needs, wit
   expect(outcomes).toEqual([{ term, lastIndex }]);
 });
 
-it('stays out of the log below its feature level', () => {
+it.each([
+  [FOUR, 'abc', 'b', undefined],
+  [FOUR, 'abc', 'a', undefined],
+  [TWO_OF_FOUR, 'ab', 'd', undefined],
+  [TWO_OF_FOUR, 'ab', 'b', "ERR without node b, 2 of 3 voters would be needed; can't be reached: c, d"],
+  [{ ...FOUR, writeQuorum: 1 }, 'abc', 'b', undefined],
+  [{ ...FOUR, writeQuorum: 1 }, 'abc', 'a', "ERR without node a, 3 of 3 voters would be needed; can't be reached: d"],
+])('removes a voter only if the others can go on (%#)', (membership, up, node, problem) => {
+  const { run, nodes } = groupOf(membership);
+  const [a] = nodes;
+  run('abcd', 2);
+  expect(
+    problemWithRemoval(node, a.status, (id) => up.includes(id)),
+    'their connections have ended',
+  ).toBe(problem);
+  run(up, RAFT_DEFAULTS.electionTicks + 1);
+  expect(
+    problemWithRemoval(node, a.status, () => true),
+    'they are silent',
+  ).toBe(problem);
+});
+
+it('stays out of the log until the feature level has been raised', () => {
   const [a] = groupOf(FOUR).nodes;
   const { lastIndex } = a.status;
-  const level = () => GROUPS_LEVEL - 1;
-  const outcomes: AdminOutcome[] = [];
-  for (const size of [2, 0]) {
-    new AdminJobs(a, ALONE, level).begin({ action: 'quorum', size }, 0, (outcome) => outcomes.push(outcome));
-  }
+  const level = () => LOWEST_LEVEL - 1;
   new ConfiguredQuorum({ size: 2, raft: a, level, log: () => {} }).work(a.status);
-  expect(outcomes).toEqual([{ error: expect.stringMatching(/^FEATURELEVEL a write quorum needs/) }, {}]);
   expect(a.status.lastIndex).toBe(lastIndex);
 });
 
@@ -148,7 +165,7 @@ it("takes the option only as a cluster's first choice", () => {
   const [a] = nodes;
   const reasons: unknown[] = [];
   const log = ({ fields }: { readonly fields: Readonly<Record<string, unknown>> }) => reasons.push(fields.reason);
-  const option = new ConfiguredQuorum({ size: 2, raft: a, level: () => GROUPS_LEVEL, log });
+  const option = new ConfiguredQuorum({ size: 2, raft: a, level: () => LOWEST_LEVEL, log });
   const chosenAfterWork = () => {
     run('abcd');
     option.work(a.status);

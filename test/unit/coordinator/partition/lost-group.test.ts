@@ -23,7 +23,7 @@ it('one node that reaches a group keeps it from being forgotten', async () => {
   await expect(askWith({ b: new ReplyError(`ERR ${reason}`) })).rejects.toThrow(reason);
 });
 
-it('nodes that are down, or of an earlier release, have no say', async () => {
+it('nodes that are down, or give another error, have no say', async () => {
   await expect(
     askWith({ a: new Unreachable('refused'), b: new ReplyError('ERR syntax error') }),
   ).resolves.toBeUndefined();

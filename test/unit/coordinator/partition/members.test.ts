@@ -33,8 +33,8 @@ const SILENT_MS = { '?': 1000, '!': REPLACE_MS + 1 };
 
 /**
  * Each group is a list of members, the leader first: residents in lower case, guests in upper case. Groups are named
- * 00000000, 00000001, ... A leading `*` gives a group a bin of 100 bytes, a leading `_` makes it down, a leading `^`
- * gives it an earlier release. After a letter: `+` learner, `-` draining, `?` silent, `!` silent too long,
+ * 00000000, 00000001, ... A leading `*` gives a group a bin of 100 bytes, a leading `_` makes it down.
+ * After a letter: `+` learner, `-` draining, `?` silent, `!` silent too long,
  * `~` stalled.
  */
 function mapOf(replicas: number, groups: readonly string[], maxBytes: number) {
@@ -55,7 +55,6 @@ function mapOf(replicas: number, groups: readonly string[], maxBytes: number) {
     map = withGroup({ ...map, claims }, { ...newGroup(id), nodes, leader, draining });
     const report: GroupReport = {
       ...{ group: id, leader, exports: 0, isExporting: false, isImporting: false, maxBytes, bins, moves: [] },
-      knowsGuests: !text.includes('^'),
       nodes: words.map((word) => ({
         name: nameOf(word),
         lag: 0,
@@ -212,8 +211,6 @@ describe('leaders', () => {
     [['*aCD', 'bA+', 'c', 'd'], '1 invite c'],
     [['*aCD', 'bAC', 'cD+', 'd'], '2 invite b'],
     [['*abc', '_d'], ''],
-    [['*abc', '^d'], ''],
-    [['^*abc', 'd'], ''],
     [FOUR, ''],
     // A fifth one does.
     [[...FOUR, 'e'], '0 invite e'],
@@ -303,7 +300,6 @@ describe('a drain', () => {
     [3, ['*abc-', 'd'], /too few nodes/],
     [3, ['*bcd-', 'a'], /too few nodes/],
     [3, ['*aBC', '*bCA', '*cAB'], /too few nodes/],
-    [3, ['*abc', '^d'], /feature level/],
     [1, ['*a', '*b-'], /too few nodes/],
     [1, ['*b'], /no node a/],
     [1, ['_*a', '*b'], /no leader/],

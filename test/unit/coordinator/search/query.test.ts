@@ -102,15 +102,15 @@ describe('queries', () => {
   });
 
   it.each([
-    ['@g:{$p}', 'a\\-b\\ c', '(exact<a-b c>:g|exact<a\\-b\\ c>:g)'],
-    ['@g:{$p*|x}', 'a\\\\b', '(prefix<a\\b>:g|prefix<a\\\\b>:g|exact<x>:g)'],
+    ['@g:{$p}', 'a\\-b\\ c', 'exact<a-b c>:g'],
+    ['@g:{$p*|x}', 'a\\\\b', '(prefix<a\\b>:g|exact<x>:g)'],
     ['@g:{$p}', 'C:\\temp\\', 'exact<C:\\temp\\>:g'],
-    ['x -$p', 'a\\-b', '(x -(a-b|a\\-b))'],
+    ['x -$p', 'a\\-b', '(x -a-b)'],
     ['$p', 'C:\\temp\\', 'C:\\temp\\'],
-    ['%$p%', 'a\\-b', '(fuzzy<a-b>|fuzzy<a\\-b>)'],
+    ['%$p%', 'a\\-b', 'fuzzy<a-b>'],
     ['@g:{"a\\-b\\ c\\\\d"}', '', 'exact<a-b c\\d>:g'],
-    ['@g:{"C:\\temp"}', '', '(exact<C:\\temp>:g|exact<C:temp>:g)'],
-  ])('reads the backslashes of %s %s as Redis does, and as 0.2.0 did', (text, value, meant) => {
+    ['@g:{"C:\\temp"}', '', 'exact<C:\\temp>:g'],
+  ])('reads the backslashes of %s %s as Redis does', (text, value, meant) => {
     const search = new Search(definition, [text, 'PARAMS', '2', 'p', value, 'DIALECT', '2']);
     expect(shown(search.plan([FIRST], 1).query)).toBe(meant);
   });

@@ -226,15 +226,12 @@ describe('scores', () => {
     expect(reply).toContain('%3\r\n+id\r\n$3\r\nr:2\r\n+score\r\n,0.7942396779178669\r\n+values\r\n');
   });
 
-  it('order any search once BM25STD is the default scorer', async () => {
+  it('order a search that names no scorer', async () => {
     await ask('FT.CREATE lengths PREFIX 1 l: SCHEMA t TEXT', ['HSET', 'l:1', 't', 'cat dog fox'], 'HSET l:2 t cat');
     const search = 'FT.SEARCH lengths cat NOCONTENT';
-    expect(await ask('CONFIG SET search-default-scorer bm25std')).toBe('OK');
     expect(await ask('CONFIG SET search-default-scorer TFIDF')).toMatch(/^-ERR.*only BM25STD/);
     expect(await everyWay(search)).toEqual(thrice([2, 'l:2', 'l:1']));
     expect(await everyWay(`${search} SCORER DOCSCORE`)).toEqual(thrice([2, 'l:1', 'l:2']));
-    await ask(['CONFIG', 'SET', 'search-default-scorer', '']);
-    expect(await everyWay(search)).toEqual(thrice([2, 'l:1', 'l:2']));
   });
 
   it("are all the index's SCORE with DOCSCORE", async () => {

@@ -139,21 +139,11 @@ describe('a long document', () => {
     };
     await createIndex(stack, 'SCHEMA text TEXT');
     await stack.ask('HSET', 'd', 'text', names('w', 30_000).join(' '));
-    expect((await search(stack, 'w29999', 'NOCONTENT')).keys).toEqual(['d']);
+    expect((await search(stack, 'w29999', 'NOCONTENT', 'SCORER', 'DOCSCORE')).keys).toEqual(['d']);
     expect(steps()).toBeGreaterThan(100);
     expect(await countOf(stack, '"w29998 w29999"')).toBe(1);
     await stack.line('DEL d');
     expect(await countOf(stack, 'w29999')).toBe(0);
     expect(steps()).toBeGreaterThan(100);
-  });
-
-  it('is stored, and counted as a failure, beyond a mebibyte of indexed values', async () => {
-    const stack = steppingStack();
-    await createIndex(stack, 'SCHEMA text TEXT');
-    await stack.ask('HSET', 'fits', 'text', 'x'.repeat(2 ** 20 - 1), 'other', 'x'.repeat(2 ** 21));
-    await stack.ask('HSET', 'large', 'text', 'x'.repeat(2 ** 20));
-    housekeep(stack);
-    expect((await search(stack, 'xx*', 'NOCONTENT')).keys).toEqual(['fits']);
-    expect(await stack.line('FT.INFO i')).toMatch(/hash_indexing_failures\r\n(:|\$1\r\n)1\r\n.*too large/s);
   });
 });

@@ -122,15 +122,6 @@ describe('a read', () => {
   });
 });
 
-it('reports a forbidden optional command once, and tries it again after a minute', async () => {
-  const refusal = vi.fn(() => "NOPERM User app has no permissions to run the 'time' command");
-  const { client, guard, onError } = await setUp({ refusal });
-  for (let i = 0; i < 4; i++) expect(await stateAfter(31_000, guard.sendOptional(['TIME']))).toMatch(/^NOPERM/);
-  expect([refusal.mock.calls.length, onError.mock.calls.length]).toEqual([2, 1]);
-  client.refusal = () => undefined;
-  expect(await guard.sendOptional(['TIME'])).toBe(1);
-});
-
 describe('an invalidation', () => {
   it.each([{ isSilent: true }, { refusal: () => 'The client is offline' }])(
     'outlasts a slow connection: %o',

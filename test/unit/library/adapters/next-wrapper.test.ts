@@ -1,6 +1,6 @@
 /** What `withRingshard` makes of each form of `next.config`. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { wrapConfig } from '../../../../dist/library/adapters/next/wrapper.js';
+import { wrapConfig, wrappedHandlers } from '../../../../dist/library/adapters/next/wrapper.js';
 
 const FILES = { cacheHandler: '/node_modules/pages.js', useCacheHandler: '/node_modules/uses.js' };
 
@@ -26,4 +26,17 @@ it.each([
   [{ prefix: 1 }, 'prefix is a string'],
 ])('refuses %j', (options, message) => {
   expect(() => wrapConfig(FILES, {}, options as object)).toThrow(message);
+});
+
+it("has the package's name in its default prefix", () => {
+  const prefixOf = (options: object) => {
+    wrapConfig(FILES, {}, options);
+    return JSON.parse(process.env.NEXT_RINGSHARD_OPTIONS as string).prefix;
+  };
+  expect([prefixOf({}), prefixOf({ prefix: 'shop:' })]).toEqual(['next:ringshard:', 'shop:']);
+});
+
+it('refuses to serve without the URL of a server', () => {
+  vi.stubEnv('REDIS_URL', undefined);
+  expect(() => wrappedHandlers(class {} as never)).toThrow('set REDIS_URL');
 });

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { BATCH_FRAMES, BATCH_HEADER, BATCH_SIZE, FRAME_COMMAND } from '../../../../src/engine/layout/batch.js';
 import { COMMAND_MAX } from '../../../../src/engine/layout/command.js';
-import { STATS } from '../../../../src/engine/layout/memory.js';
+import { STATS, STATS_SIZE } from '../../../../src/engine/layout/memory.js';
 import type { Engine } from '../../../../src/shards/wasm/engine.js';
 import { Meter } from '../../../../src/shards/wasm/meter.js';
 
@@ -12,7 +12,7 @@ const THRESHOLD_MICROS = 1000;
 
 /** Runs a one-frame batch on a slow fake engine that stops at `consumed`. Returns the frames reported as slow. */
 function slowFrames(consumed: number): number[] {
-  const buffer = new ArrayBuffer(STATS + 64 * 1024);
+  const buffer = new ArrayBuffer(STATS + STATS_SIZE);
   const halves = new Uint16Array(buffer);
   halves[(BATCH + BATCH_FRAMES) >> 1] = 1;
   const unsigned = new Uint32Array(buffer);
@@ -28,7 +28,11 @@ function slowFrames(consumed: number): number[] {
     consumed: () => consumed,
     currentFrame: () => (consumed === BATCH ? 0 : FRAME),
   };
-  const engine = { exports, bytes: new Uint8Array(buffer), halves, unsigned, memory: { buffer } } as unknown as Engine;
+  const engine = {
+    exports,
+    low: { bytes: new Uint8Array(buffer), halves, unsigned },
+    memory: { buffer },
+  } as unknown as Engine;
   const slow: number[] = [];
   const meter = new Meter(
     engine,

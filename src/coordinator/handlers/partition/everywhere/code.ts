@@ -11,7 +11,6 @@ import {
   wrapHandlers,
 } from '../../../../acceptor/clients/handler.js';
 import type { SchedulingParts } from '../../../../acceptor/scheduling/parts.js';
-import { WRITES_LEVEL } from '../../../../config/commands/levels.js';
 import { Failure, OK } from '../../../../rings/messages/value.js';
 import { changeOthers } from '../../../partition/everywhere/code.js';
 import { hasAllBins } from '../../../partition/protocol/state.js';
@@ -52,7 +51,7 @@ export function onAllGroups<Own extends Parts>(handlers: Handlers<Own>): Handler
       const { state } = context.server.groups;
       if (state === undefined) return handler(context);
       // A group without bins gets the code with its first ones.
-      if (context.isQueued && hasAllBins(state) && context.server.gate.level >= WRITES_LEVEL) return handler(context);
+      if (context.isQueued && hasAllBins(state)) return handler(context);
       if (context.isQueued) return new Failure('ERR this command concerns all groups, so a transaction cannot run it');
       return context.isLogged ? handler(context) : change(handler, context);
     };

@@ -83,7 +83,7 @@ function mayOverlap({ server, connection, args }: Context, byRoute: ReadonlyMap<
   if (connection.forwarded.count !== 0 && connection.hops === 0 && (isMoving(groups.state) || !byRoute.has(ROUTE_HERE)))
     return false;
   if (byRoute.size === 1 && byRoute.has(ROUTE_HERE)) return true;
-  return connection.hops === 0 && !groups.links.hasEarlierRelease && !routing.singles.relays.isRestricted(connection);
+  return connection.hops === 0 && !routing.singles.relays.isRestricted(connection);
 }
 
 async function follow(context: Context, scope: Scope): Promise<Answer> {
@@ -127,13 +127,8 @@ async function overlap(
     .finally(() => connection.forwarded.countTags(tags, -1));
   const error = [reply, ...replies].map(errorOf).find((text) => text !== undefined);
   if (error === undefined) return OK;
-  // A retry must not follow a later request of the client. Old nodes lack the subcommand, so that error always retries.
-  if (
-    connection.command.ended !== commands &&
-    !isLone(connection, count) &&
-    !error.startsWith('ERR unknown subcommand')
-  )
-    return new Failure(error);
+  // A retry must not follow a later request of the client.
+  if (connection.command.ended !== commands && !isLone(connection, count)) return new Failure(error);
   const repeated = coverBins(context, scope);
   connection.waitUntil('other-groups', Promise.allSettled([repeated]));
   return repeated;

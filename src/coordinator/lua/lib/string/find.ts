@@ -3,7 +3,7 @@ import { checkString, optInteger } from '../../runtime/arguments.js';
 import { allocate, step } from '../../runtime/meter.js';
 import type { LuaFunction, LuaResults, LuaValue } from '../../runtime/table.js';
 import { isTruthy, NONE } from '../../runtime/values.js';
-import { watch } from '../../runtime/watch.js';
+import { beforeAltering, watch } from '../../runtime/watch.js';
 import { search } from '../text.js';
 import { bracketSet, has } from './byte-set.js';
 import { addCaptures, capture, findMatch, matched } from './matcher.js';
@@ -42,7 +42,7 @@ export function gmatch(...args: LuaValue[]): LuaFunction {
   let from = 0;
   return () => {
     if (!findMatch(pattern, text, from)) return NONE;
-    if (watched) watch.changed = true;
+    if (watched) beforeAltering();
     from = Math.max(matched.end, matched.start + 1);
     return results(pattern, text);
   };

@@ -1,5 +1,7 @@
 /** Writes and reads an entry of writes (messages/writes-entry.ts). */
+
 import { randomInt } from 'node:crypto';
+import { asBuffer } from '../../../../base/system/bytes.js';
 import type { Mark } from '../../../../rings/messages/commit.js';
 import { LOG_WRITES, readEntryHead, stampEntry, writeEntryHead } from '../../../../rings/messages/log-entry.js';
 import {
@@ -106,7 +108,7 @@ export class WritesEntries {
 
   /** Adopts the scripts of a committed entry, and returns the offset at which its segments end. */
   read({ bytes, view }: MemoryViews): number {
-    const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    const text = asBuffer(bytes);
     const end = WRITES_SEGMENTS + view.getUint32(WRITES_BYTES, true);
     const scripts: Code[] = [];
     for (let at = end; at < text.length;) {

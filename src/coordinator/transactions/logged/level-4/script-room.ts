@@ -1,20 +1,10 @@
 /**
  * The bytes that the scripts of one entry may store together. Nobody knows in advance what a script stores, so the
- * origin sets a part of its free memory aside for each entry, and every node enforces that amount.
+ * origin has set a part of its free memory aside for the entry, and every replay enforces that amount.
  */
 import { Failure } from '../../../../rings/messages/value.js';
 import type { Conditions, ScriptResult } from '../../runner/run.js';
 import { outcomeOf, SCRIPT_OOM } from '../../scripts/limits.js';
-
-/** An entry gets this part of the room that earlier ones have left. */
-const SHARE = 1 / 3;
-
-/** Undefined if the entry must wait, because the `granted` bytes of those in flight leave too little for one script. */
-export function grantOf(room: number, granted: number, scriptMax: number): number | undefined {
-  const share = (room - granted) * SHARE;
-  if (share >= scriptMax) return Math.floor(share);
-  return granted === 0 ? Math.floor(Math.min(scriptMax, room / 2)) : undefined;
-}
 
 export class ScriptRoom {
   #left: number;
@@ -26,15 +16,13 @@ export class ScriptRoom {
     this.#left = bytes;
   }
 
-  get left(): number {
-    return this.#left;
-  }
-
   /** Returns the conditions with a `storeLimit` that shrinks with the room. */
   limit(conditions: Conditions): Conditions {
     const { storeLimit = 0 } = conditions;
-    const copy = this.#copies.get(conditions) ?? { ...conditions, storeLimit: Math.min(storeLimit, this.#left) };
-    this.#copies.set(conditions, copy);
+    const copy = this.#copies.getOrInsertComputed(conditions, () => ({
+      ...conditions,
+      storeLimit: Math.min(storeLimit, this.#left),
+    }));
     this.#highestLimit = Math.max(this.#highestLimit, storeLimit);
     return copy;
   }

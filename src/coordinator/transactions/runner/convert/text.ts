@@ -1,13 +1,12 @@
 /** Bytes and numbers as strings of one byte per character. */
+
 import { createHash } from 'node:crypto';
+import { latin1Slice } from '../../../../base/system/bytes.js';
 
 /** Up to this length, building a string in JavaScript is faster than a call into Node. */
 const SHORT = 16;
 /** A reusable list of character codes for each length. */
 const CODES: readonly number[][] = Array.from({ length: SHORT + 1 }, (_, length) => Array.from({ length }, () => 0));
-
-/** Node.js has this method, but does not declare it. It skips the argument checks of `toString`. */
-const latin1Slice: (this: Buffer, start: number, end: number) => string = Buffer.prototype.latin1Slice;
 
 export function textAt(bytes: Buffer, start: number, length: number): string {
   if (length > SHORT) return latin1Slice.call(bytes, start, start + length);

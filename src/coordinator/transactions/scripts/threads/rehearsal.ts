@@ -4,11 +4,11 @@
  * exceeds a limit.
  */
 import { freemem } from 'node:os';
-import { CONTROL, MIB, PAGE, REQUESTS } from '../../../../engine/layout/memory.js';
+import { MIB, PAGE } from '../../../../engine/layout/memory.js';
 import { collectGarbage } from '../../../../shards/wasm/collect-garbage.js';
-import { copyBytes } from '../../../../shards/wasm/copy.js';
-import { Engine, reserveMemory } from '../../../../shards/wasm/engine.js';
-import { heapRanges } from '../../../../shards/wasm/heap-ranges.js';
+import { Engine } from '../../../../shards/wasm/engine.js';
+import { reserveMemory } from '../../../../shards/wasm/memory.js';
+import { copyEngine } from '../../../../shards/wasm/move.js';
 import { Session } from '../../session/session.js';
 import type { Done } from './messages.js';
 
@@ -76,14 +76,12 @@ function rehearse({ module, session, attempt }: Rehearsed, full: Set<number>): D
 function copyOfShard(module: WebAssembly.Module, engine: Engine): Engine | undefined {
   const free = process.availableMemory?.() ?? freemem();
   if ((engine.exports.usedPages() >>> 0) * PAGE + SPARE_BYTES > free) return undefined;
-  let copy: Engine;
   try {
-    copy = new Engine(module, reserveMemory());
+    const memory = reserveMemory();
+    copyEngine(engine, memory);
+    return new Engine(module, memory);
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;
   }
-  copyBytes(copy.bytes, CONTROL, engine.bytes, CONTROL, REQUESTS - CONTROL);
-  for (const [start, end] of heapRanges(engine)) copyBytes(copy.bytes, start, engine.bytes, start, end - start);
-  return copy;
 }

@@ -1,6 +1,8 @@
 /** The acceptor's handle on a script thread (worker.ts). The thread keeps the process alive only while it is needed. */
+
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { Logger } from '../../../../base/logger/index.js';
+import { checkRoomFor } from '../../../../base/system/thread-limits.js';
 import { allowYoungGrowth } from '../../../../shards/wasm/young-generation.js';
 import {
   Control,
@@ -15,9 +17,9 @@ import {
 
 /**
  * The stack fits Lua's deepest recursion. The heap's limit is out of reach, because V8 may abort the whole process
- * there: worker.ts stops a script long before.
+ * there: worker.ts stops a script long before. Compiled scripts need more room for code than base/system/thread-limits.ts gives.
  */
-const LIMITS = { stackSizeMb: 512, maxOldGenerationSizeMb: 32 * 1024 };
+const LIMITS = { stackSizeMb: 512, maxOldGenerationSizeMb: 32 * 1024, codeRangeSizeMb: 128 };
 
 interface Running {
   readonly answer: (question: Question) => unknown;
@@ -41,6 +43,7 @@ export class ScriptThread {
     this.#onChange = onChange;
     const workerData: ThreadData = { ...setup, words: this.#control.words, answers: this.#answers.port2 };
     try {
+      checkRoomFor(LIMITS);
       // By way of dist, so that tests which import the sources get threads too.
       this.#worker = new Worker(
         new URL('../../../../../dist/coordinator/transactions/scripts/threads/worker.js', import.meta.url),

@@ -4,6 +4,7 @@ import { fromBase64, NO_BYTES, preview } from '../bytes.js';
 import { fillTable, linkButton, row, textCell } from '../elements.js';
 import { DASH, digits, duration } from '../numbers.js';
 import { ask, askAll } from '../requests.js';
+import { type Check, change } from './change.js';
 import { openItem } from './item-form.js';
 import { type KeyAddress, PAGE_ROWS, selection, showFailure } from './selection.js';
 import { type Entry, fieldsOf } from './stream.js';
@@ -27,6 +28,8 @@ const POSITION_LABEL = 'Delivers entries after the ID (0 for all, $ for new ones
 
 let stream: KeyAddress | undefined;
 let selected: Group | undefined;
+/** Its place in the reply of XINFO GROUPS. */
+let selectedAt = 0;
 let requests = 0;
 
 /** An XINFO reply with its names decoded. */
@@ -49,6 +52,7 @@ export async function showGroups(owner: KeyAddress): Promise<void> {
     const details = group && (await readDetails(owner, fromBase64(group.name)));
     if (request !== requests) return;
     selected = group;
+    selectedAt = groups.findIndex(({ name }) => name === group?.name);
     const rows = groups.map((one) => groupRow(owner, one));
     fillTable('#group-rows', rows);
     setHidden(details === undefined, '#group', '#group-edit');
@@ -87,13 +91,15 @@ function consumerRow({ name, pending, idle }: Consumer): HTMLElement {
 }
 
 function pendingRow(owner: KeyAddress, group: Uint8Array, [id, consumer, idle, deliveries]: Pending): HTMLElement {
-  const button = linkButton(atob(id), () => openPending(owner, group, atob(id)).catch(showFailure));
+  const button = linkButton(atob(id), () =>
+    openPending(owner, group, atob(id), fromBase64(consumer)).catch(showFailure),
+  );
   // XNACK leaves an entry without a consumer or a time.
   if (idle < 0) return row(make('td', button), textCell(make('i', 'released')), DASH, deliveries);
   return row(make('td', button), textCell(preview(fromBase64(consumer))), duration(idle), deliveries);
 }
 
-async function openPending(owner: KeyAddress, group: Uint8Array, id: string): Promise<void> {
+async function openPending(owner: KeyAddress, group: Uint8Array, id: string, consumer: Uint8Array): Promise<void> {
   const request = selection.viewRequests;
   const [entry] = await ask<Entry[]>(owner.db, 'XRANGE', owner.key, id, id);
   if (request !== selection.viewRequests) return;
@@ -102,8 +108,10 @@ async function openPending(owner: KeyAddress, group: Uint8Array, id: string): Pr
     inputs: fieldsOf(entry?.[1] ?? []),
     isFixed: true,
     verb: 'Acknowledge',
-    async save({ key, db }): Promise<undefined> {
-      await ask(db, 'XACK', key, group, id);
+    async save(changed): Promise<undefined> {
+      const otherwise = 'the entry has been acknowledged or claimed meanwhile';
+      const isPending: Check = { read: ['XPENDING', group, id, id, 1], at: [0, 1], is: consumer, otherwise };
+      await change(changed, [isPending], [['XACK', group, id]]);
     },
   });
 }
@@ -115,8 +123,8 @@ $('#group-add').addEventListener('click', () =>
       ['Name', NO_BYTES],
       [POSITION_LABEL, '$'],
     ],
-    async save({ key, db }, [name, id]): Promise<undefined> {
-      await ask(db, 'XGROUP', 'CREATE', key, name, id.trim());
+    async save(owner, [name, id]): Promise<undefined> {
+      await change(owner, [], [['XGROUP CREATE', name, id.trim()]]);
     },
   }),
 );
@@ -124,12 +132,17 @@ $('#group-edit').addEventListener('click', () => {
   if (selected === undefined) return;
   const name = fromBase64(selected.name);
   const shownId = atob(selected['last-delivered-id']);
+  // A script gets each group as a list of names and values.
+  const checks: Check[] = [
+    { read: ['XINFO GROUPS'], at: [selectedAt, 1], is: name },
+    { read: ['XINFO GROUPS'], at: [selectedAt, 7], is: shownId },
+  ];
   openItem<[string]>(stream, {
     title: `Group ${preview(name)}`,
     inputs: [[POSITION_LABEL, shownId]],
-    async save({ key, db }, [id]): Promise<undefined> {
-      if (id !== shownId) await ask(db, 'XGROUP', 'SETID', key, name, id.trim());
+    async save(owner, [id]): Promise<undefined> {
+      if (id !== shownId) await change(owner, checks, [['XGROUP SETID', name, id.trim()]]);
     },
-    remove: ({ key, db }) => ask(db, 'XGROUP', 'DESTROY', key, name),
+    remove: (owner) => change(owner, checks, [['XGROUP DESTROY', name]]),
   });
 });

@@ -21,8 +21,8 @@ export async function readDocument({ key, db }: KeyAddress): Promise<StoredDocum
   const rootType = atob(type[0] ?? '');
   const count = COUNTS[rootType];
   if (length <= SHOWN_BYTES || count === undefined) {
-    const text = textOf(fromBase64((await ask<string | null>(db, 'JSON.GET', key)) ?? '')) ?? '';
-    return { text: indented(text), length, isCut: false };
+    const stored = fromBase64((await ask<string | null>(db, 'JSON.GET', key)) ?? '');
+    return { text: indented(textOf(stored) ?? ''), stored, length, isCut: false };
   }
   const members = (await ask<number>(db, count[0], key)).toLocaleString('en-US');
   const text = `The ${rootType} has ${members} ${count[1]}, too much to show. JSON.GET with a path reads a part.`;

@@ -1,29 +1,53 @@
 /** The buttons that open and submit the editors (they need `http-writes`), and what is shown after a change. */
 import { $, $input, find, onSubmit } from '../../dom.js';
 import { nameOf, toBytes } from '../bytes.js';
-import { ask } from '../requests.js';
+import { type ChangedKey, Conflict, change } from './change.js';
 import { type NameChange, openElement, removeElement, saveElement } from './element-form.js';
 import { openItem, readItem } from './item-form.js';
-import { openKey, saveKey } from './key-form.js';
+import { checksOfValue, openKey, saveKey } from './key-form.js';
 import { aimAt, ORDERED } from './ordered.js';
 import { searchKeys } from './search.js';
-import { closeEditor, type KeyAddress, selection, showFailure, showNothing, showOutcome } from './selection.js';
+import {
+  closeEditor,
+  type KeyAddress,
+  type KeyFacts,
+  selection,
+  showFailure,
+  showNothing,
+  showOutcome,
+} from './selection.js';
 import { isUnordered, noteNameChange } from './unordered.js';
-import { view } from './view.js';
+import { kindOf, view } from './view.js';
 
 async function submitKey(): Promise<void> {
-  const isNew = selection.editor?.owner === undefined;
-  const { key, db } = await saveKey();
-  await view(key, db);
-  showOutcome('Saved.');
-  if (isNew) searchKeys();
-  else $('#edit-button').focus();
+  const { editor } = selection;
+  if (editor === undefined || editor.isBusy) return;
+  editor.isBusy = true;
+  try {
+    const { key, db } = await saveKey();
+    if (editor !== selection.editor) return;
+    await view(key, db);
+    showOutcome('Saved.');
+    if (editor.owner === undefined) searchKeys();
+    else $('#edit-button').focus();
+  } finally {
+    editor.isBusy = false;
+  }
 }
 
-async function deleteKey({ key, db }: KeyAddress): Promise<void> {
+/** Of a collection, the page knows only the type and the number of elements. */
+async function deleteKey(facts: KeyFacts): Promise<void> {
+  const { key, db, type, count = 0 } = facts;
+  const kind = kindOf(type);
   closeEditor();
-  const count = await ask(db, 'DEL', key);
-  showNothing(nameOf(key) + (count === 0 ? ' was gone already' : ' is deleted'));
+  try {
+    await change(facts, kind === undefined ? checksOfValue(facts) : [{ read: [kind.count], is: count }], [['DEL']]);
+    showNothing(`${nameOf(key)} is deleted`);
+  } catch (error) {
+    if (!(error instanceof Conflict)) throw error;
+    await view(key, db);
+    if (selection.chosen !== undefined) showOutcome('The key has changed meanwhile, so it was not deleted.');
+  }
   searchKeys();
 }
 
@@ -31,7 +55,7 @@ async function deleteKey({ key, db }: KeyAddress): Promise<void> {
 interface Change<Result> {
   /** The text in the input for a new key's name. */
   readonly newKey: string;
-  readonly write: (owner: KeyAddress) => Promise<Result> | undefined;
+  readonly write: (owner: ChangedKey) => Promise<Result> | undefined;
   /** Chooses the page to show after a change to an existing key. */
   readonly choosePage?: (result: Result) => unknown;
 }
@@ -44,9 +68,7 @@ async function changeElements<Result>(outcome: string, { newKey, write, choosePa
   const isNew = editor.owner === undefined;
   const { key, db } = editor.owner ?? { key: toBytes(newKey), db: $input('#db').value };
   try {
-    if (isNew && (await ask(db, 'EXISTS', key)) === 1) throw new Error('there is such a key already');
-    if (editor !== selection.editor) return;
-    const result = await write({ key, db });
+    const result = await write({ key, db, type: isNew ? undefined : selection.chosen?.type });
     if (editor === selection.editor && !isNew && result !== undefined) await choosePage?.(result);
     if (editor !== selection.editor) return;
     await view(key, db, !isNew);
@@ -58,10 +80,10 @@ async function changeElements<Result>(outcome: string, { newKey, write, choosePa
   }
 }
 
-function changeNamed(outcome: string, write: (owner: KeyAddress) => Promise<NameChange>): Promise<void> {
-  const choosePage = (change: NameChange) => {
-    noteNameChange(change);
-    if (change.added !== undefined) $('#elements .scroll').scrollTop = 0;
+function changeNamed(outcome: string, write: (owner: ChangedKey) => Promise<NameChange>): Promise<void> {
+  const choosePage = (names: NameChange) => {
+    noteNameChange(names);
+    if (names.added !== undefined) $('#elements .scroll').scrollTop = 0;
   };
   return changeElements(outcome, { newKey: $input('#element-key').value, write, choosePage });
 }
@@ -86,6 +108,10 @@ async function removeItem(): Promise<void> {
 function wireForm(selector: string, cancel: string, submit: () => Promise<void>): void {
   const form = find(selector, HTMLFormElement);
   onSubmit(form, () => submit().catch(showFailure));
+  form.addEventListener('input', ({ target }) => {
+    const isNotation = target instanceof HTMLInputElement && target.type === 'checkbox';
+    if (selection.editor !== undefined && !isNotation) selection.editor.isDirty = true;
+  });
   form.addEventListener('keydown', (event) => {
     if (event.key === 'Escape') $(cancel).click();
     if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) form.requestSubmit();
@@ -97,13 +123,16 @@ function wireForm(selector: string, cancel: string, submit: () => Promise<void>)
   });
 }
 
-/** Acts on the second click. */
+/** Acts on a second click. That of a double click, or a key that is held down, cannot be an answer to the question. */
 function onConfirmed(selector: string, act: () => Promise<void> | undefined): void {
   const button = $(selector);
   const label = button.textContent;
-  button.addEventListener('click', () => {
+  button.addEventListener('click', ({ detail: clicks }) => {
     if (button.textContent === label) button.textContent = `Really ${label.toLowerCase()}`;
-    else act()?.catch(showFailure);
+    else if (clicks < 2) act()?.catch(showFailure);
+  });
+  button.addEventListener('keydown', (event) => {
+    if (event.repeat && event.key === 'Enter') event.preventDefault();
   });
   button.addEventListener('blur', () => {
     button.textContent = label;
@@ -123,6 +152,20 @@ wireForm('#item', '#item-cancel', saveItem);
 onConfirmed('#delete', () => selection.chosen && deleteKey(selection.chosen));
 onConfirmed('#element-remove', () => changeNamed('Removed.', removeElement));
 onConfirmed('#item-remove', removeItem);
+
+/** The buttons that close the open form, to show a key or another form. */
+const LEAVING = 'button.key, button[id^=new], #ordered-refresh, #group-actions button';
+addEventListener(
+  'click',
+  (event) => {
+    const isLeaving = event.target instanceof Element && event.target.closest(LEAVING) !== null;
+    if (isLeaving && selection.editor?.isDirty && !confirm('Discard your edit?')) event.stopPropagation();
+  },
+  { capture: true },
+);
+addEventListener('beforeunload', (event) => {
+  if (selection.editor?.isDirty) event.preventDefault();
+});
 
 $('#new').addEventListener('click', () => openKey(undefined, $('#new')));
 $('#edit-button').addEventListener('click', () => openKey(selection.chosen, $('#edit-button')));

@@ -1,7 +1,7 @@
 /** The form for one field of a hash or member of a set. It shows the element whole, and adds, changes or removes it. */
 import { $, $input } from '../../dom.js';
 import { isSame, NO_BYTES } from '../bytes.js';
-import { ask, type Command } from '../requests.js';
+import { type ChangedKey, type Check, change, type Write } from './change.js';
 import { BytesInput, expiryOf, focusFirstInput, showInputs, ttlText } from './inputs.js';
 import { type KeyAddress, selection, showEditor } from './selection.js';
 
@@ -14,6 +14,7 @@ export interface NamedElement {
   /** Undefined if the value is too long to fetch. */
   readonly bytes?: Uint8Array | undefined;
   readonly ttl?: number;
+  readonly expiresAt?: number;
 }
 
 /** The names that a change has added and removed. */
@@ -57,37 +58,57 @@ export function openElement(type: Unordered, owner?: KeyAddress, element?: Named
   if (!focusFirstInput('#element')) nameInput.area.focus();
 }
 
-export const saveElement = (owner: KeyAddress): Promise<NameChange> => (isHash ? saveField : saveMember)(owner, edited);
+export const saveElement = (owner: ChangedKey): Promise<NameChange> => (isHash ? saveField : saveMember)(owner, edited);
 
-async function saveField({ key, db }: KeyAddress, old: NamedElement | undefined): Promise<NameChange> {
-  const name = nameInput.read();
+function checkOfName(name: Uint8Array, isThere: boolean): Check {
+  const noun = isHash ? 'field' : 'member';
+  const otherwise = isThere ? `the ${noun} is gone` : `there is such a ${noun} already`;
+  return { read: [isHash ? 'HEXISTS' : 'SISMEMBER', name], is: Number(isThere), otherwise };
+}
+
+function checkOfValue({ name, bytes, length = 0 }: NamedElement): Check {
+  return bytes === undefined ? { read: ['HSTRLEN', name], is: length } : { read: ['HGET', name], is: bytes };
+}
+
+async function saveField(owner: ChangedKey, old: NamedElement | undefined): Promise<NameChange> {
+  const name = old?.name ?? nameInput.read();
   const value = valueInput.read();
   const expiry = expiryOf(ttlInput, old && ttlText(old.ttl));
-  // An untouched value is not written back: another client may have changed it.
+  const checks = [checkOfName(name, old !== undefined)];
+  const writes: Write[] = [];
   if (old === undefined || (old.bytes !== undefined && !isSame(value, old.bytes))) {
-    const done = await ask(db, 'HSETEX', key, old ? 'FXX' : 'FNX', ...expiry, 'FIELDS', 1, name, value);
-    if (done === 0) throw new Error(old ? 'the field is gone' : 'there is such a field already');
+    if (old !== undefined) checks.push(checkOfValue(old));
+    writes.push(['HSETEX', ...expiry, 'FIELDS', 1, name, value]);
   } else if (expiry[0] !== 'KEEPTTL') {
-    const head: Command = expiry[0] === 'PX' ? ['HPEXPIRE', key, expiry[1]] : ['HPERSIST', key];
-    const [code] = await ask<number[]>(db, ...head, 'FIELDS', 1, name);
-    if (code === -2) throw new Error('the field is gone');
+    writes.push(expiry[0] === 'PX' ? ['HPEXPIRE', expiry[1], 'FIELDS', 1, name] : ['HPERSIST', 'FIELDS', 1, name]);
   }
+  if (old !== undefined && expiry[0] !== 'KEEPTTL')
+    checks.push({ read: ['HPEXPIRETIME', 'FIELDS', 1, name], at: [0], is: old.expiresAt ?? -1 });
+  await change(owner, checks, writes);
   return old ? {} : { added: name };
 }
 
-async function saveMember({ key, db }: KeyAddress, old: NamedElement | undefined): Promise<NameChange> {
-  const name = nameInput.read();
-  if (old !== undefined && isSame(name, old.name)) return {};
-  // Add first, so that a failure loses nothing and the key keeps its TTL.
-  if ((await ask(db, 'SADD', key, name)) === 0) throw new Error('there is such a member already');
-  if (old === undefined) return { added: name };
-  await ask(db, 'SREM', key, old.name);
-  return { added: name, removed: old.name };
+async function saveMember(owner: ChangedKey, old: NamedElement | undefined): Promise<NameChange> {
+  const added = nameInput.read();
+  if (old === undefined) {
+    await change(owner, [checkOfName(added, false)], [['SADD', added]]);
+    return { added };
+  }
+  const removed = old.name;
+  if (isSame(added, removed)) return {};
+  // Adds first, so that the key keeps its TTL.
+  const writes: Write[] = [
+    ['SADD', added],
+    ['SREM', removed],
+  ];
+  await change(owner, [checkOfName(removed, true), checkOfName(added, false)], writes);
+  return { added, removed };
 }
 
-export async function removeElement({ key, db }: KeyAddress): Promise<NameChange> {
+export async function removeElement(owner: ChangedKey): Promise<NameChange> {
   if (edited === undefined) return {};
   const removed = edited.name;
-  await ask(db, isHash ? 'HDEL' : 'SREM', key, removed);
+  const checks = [checkOfName(removed, true), ...(isHash ? [checkOfValue(edited)] : [])];
+  await change(owner, checks, [[isHash ? 'HDEL' : 'SREM', removed]]);
   return { removed };
 }

@@ -1,33 +1,70 @@
 /** The inputs that the editors share: bytes as text or hexadecimal, and times to live. */
 import { $input, find } from '../../dom.js';
-import { hexOf, textOf, toBytes } from '../bytes.js';
+import { hexOf, isPrintable, textOf, toBytes } from '../bytes.js';
+import { showFailure } from './selection.js';
 
-/** A text area for bytes, and the check box that says whether they are written in hexadecimal. */
+/** Undefined for control characters but tab and LF: a text area would hide them, and turns CR into LF. */
+function plainTextOf(bytes: Uint8Array): string | undefined {
+  return bytes.some((byte) => byte < 32 && byte !== 9 && byte !== 10) ? undefined : textOf(bytes);
+}
+
+function escapedTextOf(bytes: Uint8Array): string {
+  const escaped = (byte: number) =>
+    byte === 10 || (isPrintable(byte) && byte !== 0x5c) ? String.fromCharCode(byte) : `\\x${hexOf(byte)}`;
+  return [...bytes].map(escaped).join('');
+}
+
+/** The split leaves the escapes at the odd positions. */
+function bytesOfEscaped(text: string): Uint8Array {
+  const parts = text.split(/\\x([0-9a-f]{2})/i);
+  return Uint8Array.from(parts.flatMap((part, i) => (i % 2 === 0 ? [...toBytes(part)] : Number.parseInt(part, 16))));
+}
+
+function bytesOfHex(text: string): Uint8Array {
+  const digits = text.replace(/\s/g, '');
+  if (!/^([0-9a-f]{2})*$/i.test(digits)) throw new Error('that is no sequence of hexadecimal bytes');
+  return Uint8Array.from(digits.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16));
+}
+
+/** A text area for bytes, and the check box that says whether they are written in hexadecimal. The box keeps the bytes. */
 export class BytesInput {
   readonly area: HTMLTextAreaElement;
   readonly hexBox: HTMLInputElement;
+  /** Reads the area in the notation that it was last filled in. */
+  #bytesOf: (text: string) => Uint8Array = toBytes;
 
   constructor(area: HTMLTextAreaElement, hexBox: HTMLInputElement) {
     this.area = area;
     this.hexBox = hexBox;
+    hexBox.addEventListener('change', () => {
+      try {
+        this.#show(this.read(), hexBox.checked);
+      } catch (error) {
+        hexBox.checked = true;
+        showFailure(error);
+      }
+    });
   }
 
   static at(area: string, hexBox: string): BytesInput {
     return new BytesInput(find(area, HTMLTextAreaElement), $input(hexBox));
   }
 
-  /** Uses hexadecimal for control characters but tab and LF: a text area would hide them, and turns CR into LF. */
   fill(bytes: Uint8Array): void {
-    const text = bytes.some((byte) => byte < 32 && byte !== 9 && byte !== 10) ? undefined : textOf(bytes);
-    this.hexBox.checked = text === undefined;
-    this.area.value = text ?? [...bytes].map(hexOf).join(' ');
+    this.#show(bytes, plainTextOf(bytes) === undefined);
+  }
+
+  /** As text, bytes that are no plain text get escapes. */
+  #show(bytes: Uint8Array, asHex: boolean): void {
+    const text = plainTextOf(bytes);
+    this.hexBox.checked = asHex;
+    this.area.value = asHex ? [...bytes].map(hexOf).join(' ') : (text ?? escapedTextOf(bytes));
+    if (asHex) this.#bytesOf = bytesOfHex;
+    else this.#bytesOf = text === undefined ? bytesOfEscaped : toBytes;
   }
 
   read(): Uint8Array {
-    if (!this.hexBox.checked) return toBytes(this.area.value);
-    const digits = this.area.value.replace(/\s/g, '');
-    if (!/^([0-9a-f]{2})*$/i.test(digits)) throw new Error('that is no sequence of hexadecimal bytes');
-    return Uint8Array.from(digits.match(/../g) ?? [], (byte) => Number.parseInt(byte, 16));
+    return this.#bytesOf(this.area.value);
   }
 
   setReadOnly(isReadOnly: boolean): void {
@@ -49,6 +86,8 @@ export function expiryOf(input: HTMLInputElement, before: string | undefined): E
   if (text === '') return [];
   const ms = Math.round(Number(text) * 1000);
   if (!(ms > 0)) throw new Error('the time to live must be more than 0 seconds');
+  // The server would refuse it only after the value has been written.
+  if (!Number.isSafeInteger(ms)) throw new Error('the time to live is too long');
   return ['PX', ms];
 }
 

@@ -1,5 +1,6 @@
 /** The form for an element of a list, sorted set or stream, or for a consumer group. It is built from a description. */
 import { $, classed, make } from '../../dom.js';
+import type { ChangedKey } from './change.js';
 import { BytesInput } from './inputs.js';
 import { type KeyAddress, selection, showEditor } from './selection.js';
 
@@ -18,8 +19,8 @@ export interface ItemForm<Values extends readonly Value[] = readonly Value[]> {
   /** The text of the button, if not "Save". */
   readonly verb?: string;
   /** Gets the inputs' values. It may resolve to what the key's pages should be searched for afterwards. */
-  save?(owner: KeyAddress, values: Values): Promise<Value | undefined>;
-  remove?(owner: KeyAddress): Promise<unknown>;
+  save?(owner: ChangedKey, values: Values): Promise<Value | undefined>;
+  remove?(owner: ChangedKey): Promise<unknown>;
 }
 
 let form: ItemForm = { title: '', inputs: [] };

@@ -1,7 +1,7 @@
 /** The form for a new string or JSON document, and for the value and time to live of an existing key. */
 import { $input } from '../../dom.js';
-import { nameOf, toBytes } from '../bytes.js';
-import { ask, askAll, type Command } from '../requests.js';
+import { isSame, nameOf, toBytes } from '../bytes.js';
+import { type Check, change, type Write } from './change.js';
 import { BytesInput, expiryOf, focusFirstInput, showInputs, ttlText } from './inputs.js';
 import { type KeyAddress, type KeyFacts, selection, showEditor, showNothing } from './selection.js';
 
@@ -14,6 +14,9 @@ let edited: KeyFacts | undefined;
 /** What the value's input is for; undefined if it is hidden. */
 let valueKind: 'string' | 'json' | undefined;
 
+const shownValue = (facts: KeyFacts | undefined): Uint8Array =>
+  facts?.string?.bytes ?? toBytes(facts?.json?.text ?? '');
+
 export function openKey(facts: KeyFacts | undefined, opener: Element, newKind: 'string' | 'json' = 'string'): void {
   selection.viewRequests++;
   if (facts === undefined) showNothing('A new key.');
@@ -23,28 +26,40 @@ export function openKey(facts: KeyFacts | undefined, opener: Element, newKind: '
   keyInput.readOnly = facts !== undefined;
   valueKind =
     facts === undefined ? newKind : facts.string ? 'string' : facts.json?.isCut === false ? 'json' : undefined;
-  valueInput.fill(facts?.string?.bytes ?? toBytes(facts?.json?.text ?? ''));
+  valueInput.fill(shownValue(facts));
   showInputs(valueKind !== undefined, valueInput.area);
   showInputs(valueKind === 'string', valueInput.hexBox);
   ttlInput.value = ttlText(facts?.ttl);
   focusFirstInput('#edit');
 }
 
-/** Resolves to the key that was written. */
+/** That a string or a document still has the value that was read, as far as it was. */
+export function checksOfValue({ string, json }: KeyFacts): Check[] {
+  if (json?.stored !== undefined) return [{ read: ['JSON.GET'], is: json.stored }];
+  if (string === undefined) return [];
+  return [
+    { read: ['STRLEN'], is: string.length },
+    { read: ['GETRANGE', 0, string.bytes.length - 1], is: string.bytes },
+  ];
+}
+
+/** Writes what the user has edited, and nothing else. Resolves to the key. */
 export async function saveKey(): Promise<KeyAddress> {
   const old = edited;
-  const { key, db } = old ?? { key: toBytes(keyInput.value), db: $input('#db').value };
-  const expiry = expiryOf(ttlInput, old && ttlText(old.ttl));
-  if (valueKind !== undefined) {
-    const value = valueInput.read();
-    const write: Command = valueKind === 'json' ? ['JSON.SET', key, '$', value] : ['SET', key, value, ...expiry];
-    const reply = await ask(db, ...write, old ? 'XX' : 'NX');
-    if (reply === null) throw new Error(old ? 'the key is gone' : 'there is such a key already');
+  const owner = old ?? { key: toBytes(keyInput.value), db: $input('#db').value, type: undefined };
+  const expiry = expiryOf(ttlInput, ttlText(old?.ttl));
+  const value = valueInput.read();
+  const checks: Check[] = [];
+  const writes: Write[] = [];
+  if (old === undefined) writes.push(valueKind === 'json' ? ['JSON.SET', '$', value] : ['SET', value]);
+  else if (valueKind !== undefined && !isSame(value, shownValue(old))) {
+    checks.push(...checksOfValue(old));
+    writes.push(valueKind === 'json' ? ['JSON.SET', '$', value] : ['SET', value, 'KEEPTTL']);
   }
-  if (valueKind !== 'string' && expiry[0] !== 'KEEPTTL') {
-    const change: Command = expiry[0] === 'PX' ? ['PEXPIRE', key, expiry[1]] : ['PERSIST', key];
-    const [found] = await askAll(db, [['EXISTS', key], change]);
-    if (found === 0) throw new Error('the key is gone');
+  if (expiry[0] !== 'KEEPTTL') {
+    if (old !== undefined) checks.push({ read: ['PEXPIRETIME'], is: old.expiresAt });
+    writes.push(expiry[0] === 'PX' ? ['PEXPIRE', expiry[1]] : ['PERSIST']);
   }
-  return { key, db };
+  await change(owner, checks, writes);
+  return owner;
 }

@@ -1,4 +1,5 @@
 /** What ordered.ts needs to know of a type whose elements have an order: a list, a sorted set or a stream. */
+import type { ReadName } from '../../../page/edit.js';
 import { digits } from '../numbers.js';
 import { ask } from '../requests.js';
 import type { ItemForm, Value } from './item-form.js';
@@ -23,7 +24,7 @@ export interface Page<At extends Position> {
 export interface OrderedKind<At extends Position = Position> {
   readonly noun: string;
   /** The command that counts the elements. */
-  readonly count: string;
+  readonly count: ReadName;
   readonly columns: readonly string[];
   readonly orders: readonly [forward: string, reversed: string];
   /** What the user can search for. */

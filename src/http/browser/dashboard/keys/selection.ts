@@ -27,6 +27,8 @@ export interface StringValue {
 export interface StoredDocument {
   /** Indented, or if it is cut a description. */
   readonly text: string;
+  /** The reply of JSON.GET, unless it is cut. */
+  readonly stored?: Uint8Array;
   readonly length: number;
   readonly isCut: boolean;
 }
@@ -36,6 +38,8 @@ export interface KeyFacts extends KeyAddress {
   readonly encoding: string;
   /** In milliseconds; negative without one. */
   readonly ttl: number;
+  /** In Unix milliseconds; negative without one. */
+  readonly expiresAt: number;
   readonly memory: number | null;
   /** The number of elements, unless it is a string. */
   readonly count?: number;
@@ -51,6 +55,8 @@ export interface Editor {
   readonly opener: Element | null;
   /** It is waiting for the server. */
   isBusy?: boolean;
+  /** The user has typed into it. */
+  isDirty?: boolean;
 }
 
 interface Selection {
@@ -79,7 +85,7 @@ export function setMayWrite(may: boolean): void {
   selection.mayWrite = may;
   $('#writes').textContent = may
     ? 'May write (http-writes).'
-    : 'Reading commands only; option http-writes lets it write.';
+    : 'Reading commands only; option http-writes lets it write, unless http-api is read-only.';
   for (const control of document.querySelectorAll<HTMLElement>('[id^=new], #group-actions')) control.hidden = !may;
   showActions();
 }

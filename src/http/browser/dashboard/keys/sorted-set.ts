@@ -4,6 +4,7 @@ import { fromBase64, isSame, NO_BYTES, preview } from '../bytes.js';
 import { linkButton, row, textCell } from '../elements.js';
 import { localTime } from '../numbers.js';
 import { ask } from '../requests.js';
+import { type ChangedKey, type Check, change, type Write } from './change.js';
 import { type ItemForm, openItem } from './item-form.js';
 import { type OrderedKey, type OrderedKind, readRanks } from './ordered-kind.js';
 import type { KeyAddress } from './selection.js';
@@ -68,13 +69,20 @@ async function meaningsOf({ key, db }: KeyAddress, members: readonly Scored[]): 
   return places.map((place) => place && `as a place: ${degrees(place[1], 'NS')}, ${degrees(place[0], 'EW')}`);
 }
 
-async function addMember({ key, db }: KeyAddress, [member, score]: MemberValues): Promise<Uint8Array> {
-  if ((await ask(db, 'ZADD', key, 'NX', score.trim(), member)) === 0) throw new Error('there is such a member already');
+const isMissing = (member: Uint8Array): Check => ({
+  read: ['ZSCORE', member],
+  is: null,
+  otherwise: 'there is such a member already',
+});
+
+async function addMember(owner: ChangedKey, [member, score]: MemberValues): Promise<Uint8Array> {
+  await change(owner, [isMissing(member)], [['ZADD', score.trim(), member]]);
   return member;
 }
 
 function memberForm(old: Uint8Array, oldScore: string): ItemForm<MemberValues> {
-  const remove = ({ key, db }: KeyAddress) => ask(db, 'ZREM', key, old);
+  const isUnchanged: Check = { read: ['ZSCORE', old], is: Number(oldScore) };
+  const removal: Write = ['ZREM', old];
   return {
     title: preview(old),
     inputs: [
@@ -82,15 +90,11 @@ function memberForm(old: Uint8Array, oldScore: string): ItemForm<MemberValues> {
       ['Score', oldScore],
     ],
     async save(owner, [member, score]) {
-      const current = await ask(owner.db, 'ZSCORE', owner.key, old);
-      if (current === null) throw new Error('the member is gone');
-      // An untouched score is not written back: another client may have changed it.
-      if (!isSame(member, old)) {
-        await addMember(owner, [member, score === oldScore ? String(current) : score]);
-        await remove(owner);
-      } else if (score !== oldScore) await ask(owner.db, 'ZADD', owner.key, 'XX', score.trim(), member);
+      const addition: Write = ['ZADD', score.trim(), member];
+      if (!isSame(member, old)) await change(owner, [isUnchanged, isMissing(member)], [addition, removal]);
+      else if (score !== oldScore) await change(owner, [isUnchanged], [addition]);
       return member;
     },
-    remove,
+    remove: (owner) => change(owner, [isUnchanged], [removal]),
   };
 }

@@ -3,7 +3,8 @@ import { type Content, classed, make, muted } from '../../dom.js';
 import { fromBase64, NO_BYTES, preview } from '../bytes.js';
 import { linkButton, row, textCell } from '../elements.js';
 import { localTime } from '../numbers.js';
-import { ask, askAll, type Command } from '../requests.js';
+import { askAll, type Command } from '../requests.js';
+import { change } from './change.js';
 import { type Input, type ItemForm, openItem } from './item-form.js';
 import type { OrderedKind } from './ordered-kind.js';
 import { type KeyAddress, PAGE_ROWS } from './selection.js';
@@ -23,12 +24,12 @@ const NEW_ENTRY: ItemForm<[id: string, ...strings: Uint8Array[]]> = {
   title: 'New entry',
   inputs: [['ID (* for automatic)', '*'], ...FIELD_INPUTS],
   more: FIELD_INPUTS,
-  async save({ key, db }, [id, ...strings]) {
+  async save(owner, [id, ...strings]) {
     if (!/^[\d*-]+$/.test(id.trim())) throw new Error('an ID is * or two numbers, such as 5-0');
     // A pair of inputs that are both empty is left out.
     const filled = strings.filter((bytes, i) => bytes.length > 0 || strings[i ^ 1]?.length);
     if (filled.length === 0) throw new Error('an entry needs a field');
-    return atob(await ask<string>(db, 'XADD', key, id.trim(), ...filled));
+    return change(owner, [], [['XADD', id.trim(), ...filled]]);
   },
 };
 
@@ -86,7 +87,12 @@ function entryRow(owner: KeyAddress, [name, strings]: Entry): HTMLElement {
     openItem(owner, {
       title: `Entry ${id}${count > FORM_FIELDS ? `, first ${FORM_FIELDS} fields` : ''}`,
       inputs: fieldsOf(strings),
-      remove: ({ key, db }) => ask(db, 'XDEL', key, id),
+      remove: (stream) =>
+        change(
+          stream,
+          [{ read: ['XRANGE', id, id], at: [0, 0], is: id, otherwise: 'the entry is gone' }],
+          [['XDEL', id]],
+        ),
     });
   return row(make('td', linkButton(id, open), muted('time', entryTime(id))), textCell(...fields));
 }

@@ -10,7 +10,7 @@ import { type KeyAddress, PAGE_ROWS, SCAN_COUNT_MOST, SCAN_PATIENCE_MS, SHOWN_BY
 export const UNORDERED = {
   hash: { noun: 'field', count: 'HLEN', scan: 'HSCAN', scanWords: ['NOVALUES'], read: readFields },
   set: { noun: 'member', count: 'SCARD', scan: 'SSCAN', scanWords: [], read: readMembers },
-};
+} as const;
 
 export const isUnordered = (type: string): type is Unordered => type in UNORDERED;
 
@@ -100,8 +100,9 @@ function fillPage(list: Listing, elements: readonly NamedElement[]): void {
 
 /** The fields that still exist. A value above SHOWN_BYTES is not fetched, since no command reads a part of it. */
 async function readFields({ key, db }: KeyAddress, names: readonly Uint8Array[]): Promise<NamedElement[]> {
-  const [ttls, ...lengths] = await askAll<[number[], ...number[]]>(db, [
+  const [ttls, expiries, ...lengths] = await askAll<[number[], number[], ...number[]]>(db, [
     ['HPTTL', key, 'FIELDS', names.length, ...names],
+    ['HPEXPIRETIME', key, 'FIELDS', names.length, ...names],
     ...names.map((name): Command => ['HSTRLEN', key, name]),
   ]);
   const short = names.filter((_, i) => (lengths[i] ?? 0) <= SHOWN_BYTES);
@@ -109,7 +110,9 @@ async function readFields({ key, db }: KeyAddress, names: readonly Uint8Array[])
   return names.flatMap((name, i) => {
     const [ttl = -2, length = 0, value] = [ttls[i], lengths[i], values[short.indexOf(name)]];
     if (ttl === -2 || value === null) return [];
-    return [{ name, ttl, length, bytes: value === undefined ? undefined : fromBase64(value) }];
+    return [
+      { name, ttl, expiresAt: expiries[i] ?? -1, length, bytes: value === undefined ? undefined : fromBase64(value) },
+    ];
   });
 }
 

@@ -1,4 +1,5 @@
 /** Reads a key, and shows it in the way of its type. */
+import type { ReadName } from '../../../page/edit.js';
 import { $, $button, messageOf, setHidden } from '../../dom.js';
 import { nameOf } from '../bytes.js';
 import { duration, WRITE } from '../numbers.js';
@@ -9,10 +10,10 @@ import { choose, closeEditor, type KeyFacts, selection, showNothing } from './se
 import { readString, showString } from './string.js';
 import { isUnordered, showUnordered, UNORDERED } from './unordered.js';
 
-const BLOOM_FILTER = { noun: 'item', count: 'BF.CARD' };
+const BLOOM_FILTER = { noun: 'item', count: 'BF.CARD' } as const;
 
 /** Undefined for a type without elements. */
-function kindOf(type: string): { readonly noun: string; readonly count: string } | undefined {
+export function kindOf(type: string): { readonly noun: string; readonly count: ReadName } | undefined {
   if (type === 'MBbloom--') return BLOOM_FILTER;
   return isUnordered(type) ? UNORDERED[type] : ORDERED[type];
 }
@@ -31,13 +32,16 @@ export async function view(key: Uint8Array, db: Database, keepsPage = false): Pr
 }
 
 async function readKey(key: Uint8Array, db: Database): Promise<KeyFacts> {
-  const [type, ttl, memory, encoding] = await askAll<[string, number, number | null, string | null]>(db, [
+  const [type, ttl, expiresAt, memory, encoding] = await askAll<
+    [string, number, number | string, number | null, string | null]
+  >(db, [
     ['TYPE', key],
     ['PTTL', key],
+    ['PEXPIRETIME', key],
     ['MEMORY', 'USAGE', key],
     ['OBJECT', 'ENCODING', key],
   ]);
-  const facts = { key, db, type, ttl, memory, encoding: atob(encoding ?? '') };
+  const facts = { key, db, type, ttl, expiresAt: Number(expiresAt), memory, encoding: atob(encoding ?? '') };
   const kind = kindOf(type);
   if (kind !== undefined) return { ...facts, count: await ask<number>(db, kind.count, key) };
   if (type === DOCUMENT_TYPE) return { ...facts, json: await readDocument(facts) };

@@ -28,7 +28,7 @@ describe('the table of keys that clients have read', () => {
 });
 
 describe('prefixes', () => {
-  const client = (noLoop: boolean) => ({ tracking: { noLoop } }) as unknown as Client;
+  const client = (noLoop: boolean) => ({ tracking: { noLoop }, connection: {} }) as unknown as Client;
 
   it("report each matching key once per prefix, except a NOLOOP client's own writes", () => {
     const prefixes = new Prefixes();

@@ -1,6 +1,6 @@
-/** The directory lock, with owners that are local, in containers, remote, killed, stopped or of an older release. */
+/** The directory lock, with owners that are local, in containers, remote, killed or stopped. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -8,7 +8,6 @@ import { SYSTEM_CLOCK } from '../../../../../src/base/files/lock/clock.js';
 import type { DirectoryLock } from '../../../../../src/base/files/lock/hold.js';
 import { type LockOptions, lockDirectory } from '../../../../../src/base/files/lock/lock-directory.js';
 import type { Owner } from '../../../../../src/base/files/lock/owner.js';
-import { startTimeOf } from '../../../../../src/base/files/lock/process.js';
 import { LockProcess } from '../../../../support/lock/lock-process.js';
 import { VirtualClock } from '../../../../support/lock/virtual-clock.js';
 import { HAS_UNIX_SOCKETS } from '../../../../support/platform.js';
@@ -48,7 +47,7 @@ async function other(here?: Partial<Owner>): Promise<LockProcess> {
   return process;
 }
 
-const lockFiles = () => readdirSync(directory).filter((name) => name !== 'lock');
+const lockFiles = () => readdirSync(directory);
 
 it.runIf(HAS_UNIX_SOCKETS)('waits for an owner in another container, reports that once, and times out', async () => {
   await other(CONTAINER_A);
@@ -107,7 +106,6 @@ it('a remote owner loses the lock after ten silent seconds, and notices before i
   first.guard();
   // Simulate another machine, of which only the claim file is usable here.
   for (const name of readdirSync(directory)) if (name.endsWith('.socket')) rmSync(join(directory, name));
-  rmSync(join(directory, 'lock'), { force: true });
   const second = await lock({ here: CONTAINER_B });
   expect(clock.monotonic()).toBeGreaterThanOrEqual(10_000);
   expect(() => first.guard()).toThrow('another process has taken the directory over');
@@ -174,26 +172,4 @@ it.runIf(HAS_UNIX_SOCKETS)('waits only briefly for another server in this proces
   await lock();
   await expect(lock()).rejects.toThrow(`in use by process ${process.pid}`);
   expect(clock.monotonic()).toBeLessThan(4000);
-});
-
-it.each([
-  ['whose PID was reused', () => `${process.ppid}\nanother-boot 1\n`],
-  ['with our own PID', () => `${process.pid}\nanother-boot 1\n`],
-  ['that is empty', () => ''],
-])('ignores a legacy lock file %s', async (_, text) => {
-  writeFileSync(join(directory, 'lock'), text());
-  await lock();
-  expect(clock.monotonic()).toBe(0);
-});
-
-it.runIf(process.platform === 'linux')('honours and writes the legacy lock file', async () => {
-  const elsewhere = mkdtempSync(join(tmpdir(), 'ringshard-lock-'));
-  ended.push(() => rmSync(elsewhere, { recursive: true, force: true }));
-  const released = await LockProcess.start(elsewhere);
-  ended.push(() => released.kill());
-  writeFileSync(join(directory, 'lock'), readFileSync(join(elsewhere, 'lock')));
-  await expect(lock()).rejects.toThrow(`in use by process ${released.pid}`);
-  await released.kill();
-  await lock();
-  expect(readFileSync(join(directory, 'lock'), 'utf8')).toBe(`${process.pid}\n${startTimeOf(process.pid)}\n`);
 });

@@ -1,5 +1,5 @@
 /** Traces in CSV: their many spellings, malformed lines, and how much is kept in memory. */
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { TraceReader } from '../../../../../src/cli/load/trace/reader.js';
 import { ANY_SIZE, UNKNOWN_SIZE } from '../../../../../src/cli/load/trace/request.js';
@@ -28,6 +28,7 @@ describe('the same two requests', () => {
     ],
     ['UTF-16', utf16(`\ufeff${NAMED}`)],
     ['big-endian UTF-16 without a mark', utf16(NAMED).swap16()],
+    ['zstd in two frames', Buffer.concat([zstdCompressSync(NAMED.slice(0, 30)), zstdCompressSync(NAMED.slice(30))])],
     ['gzip in two members', Buffer.concat([gzipSync(NAMED.slice(0, 30)), gzipSync(NAMED.slice(30))])],
     [
       'synonyms and units',
@@ -166,7 +167,9 @@ it.each([
 
 it.each<[string | Buffer, string]>([
   [gzipSync(NAMED).subarray(0, -12), 'the gzip data is cut off'],
-  [Buffer.from('28b52ffd00', 'hex'), "pipe it through 'zstd -dc'"],
+  [zstdCompressSync(NAMED).subarray(0, -12), 'the zstd data is cut off'],
+  [Buffer.from('28b52ffdffffffffffffffffffffffffffffffffffff', 'hex'), 'the zstd data is damaged'],
+  [Buffer.from('fd377a5800', 'hex'), "pipe it through 'xz -dc'"],
   ['NOAUTH Authentication required.\n', 'REDISCLI_AUTH'],
   ['{"key":"a","size":1}\n', 'is JSON'],
   ['\n\n', 'it has no requests'],

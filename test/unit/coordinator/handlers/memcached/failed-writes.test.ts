@@ -20,10 +20,8 @@ const PAST_SECONDS = 1_000_000_000;
 /** A server whose log replies `answer` to every write. */
 function serverWith(protocol: number, answer: Answer = new Failure(ERROR), gateError?: string) {
   const endAfterReply = vi.fn();
-  const warning = vi.fn();
   const server = {
     ports: [],
-    log: { warning },
     config: { current: { memcachedFlushAll: true } },
     acceptor: { records: { protocol: () => protocol, database: () => 0 } },
     access: { refusal: () => undefined },
@@ -35,6 +33,7 @@ function serverWith(protocol: number, answer: Answer = new Failure(ERROR), gateE
     gate: { refusal: () => gateError, isFullIn: () => false },
     longChanges: { make: (change: () => unknown) => change() },
     replication: () => ({ run: async () => answer }),
+    saves: { afterFlush: async () => {} },
     groups: { isPartitioned: false },
     routing: { isDivided: false },
     now: () => PAST_SECONDS * 2000,
@@ -51,7 +50,7 @@ function serverWith(protocol: number, answer: Answer = new Failure(ERROR), gateE
       })) as Buffer[],
     );
   const line = async (text: string) => String(await run('mc|local', LOCAL_COMMAND, [Buffer.from(text)]));
-  return { run, line, warning, endAfterReply };
+  return { run, line, endAfterReply };
 }
 
 function argsOf(opcode: number, bits = 0): Buffer[] {
@@ -77,12 +76,9 @@ it('a binary flush reports an error even if it is quiet', async () => {
     expect(binaryReplies(await run('mc|binary|local', LOCAL_COMMAND, args))).toEqual(TEMPORARY);
 });
 
-it('a scheduled flush reports an error in the server log', async () => {
-  const { line, warning } = serverWith(PROTOCOL_MEMCACHED);
-  expect(await line(`flush_all ${PAST_SECONDS}`)).toBe('OK\r\n');
-  await expect
-    .poll(() => warning.mock.calls)
-    .toEqual([['a delayed flush_all failed', { error: ERROR, action: 'send flush_all again' }]]);
+it('a flush_all whose time has passed reports an error to its client', async () => {
+  const { line } = serverWith(PROTOCOL_MEMCACHED);
+  expect(await line(`flush_all ${PAST_SECONDS}`)).toBe(`SERVER_ERROR ${ERROR}\r\n`);
 });
 
 it('a paused binary write gets a binary error', async () => {

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { CODEC_INPUT } from '../../../../../src/engine/layout/codec.js';
+import { putInArea } from '../../../../../src/lifecycle/snapshot/rdb/areas.js';
 import { Encoder } from '../../../../../src/lifecycle/snapshot/rdb/encoder.js';
 import type { SnapshotKey } from '../../../../../src/lifecycle/snapshot/rdb/snapshot-key.js';
 import { Random } from '../../../../support/random.js';
@@ -23,9 +25,9 @@ function body(keys: readonly SnapshotKey[]): string {
 describe('the encoder', () => {
   it('matches the CRC-64 test vector of Redis', () => {
     const text = Buffer.from('123456789');
-    engine.bytes.set(text, 2 ** 30);
+    const at = putInArea(engine, CODEC_INPUT, text);
     engine.exports.initCodec();
-    engine.exports.addToCrc(2 ** 30, text.length);
+    engine.exports.addToCrc(at, text.length);
     expect(BigInt.asUintN(64, engine.exports.codecCrc())).toBe(0xe9c6d914c4b8d9can);
   });
 

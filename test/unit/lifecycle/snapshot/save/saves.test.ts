@@ -19,6 +19,7 @@ function begin(points: [number, number][] = []) {
     keys: () => 10,
     extraBytes: () => ({ peak: 7, now: 3 }),
     points: () => points,
+    hasLog: () => false,
     log: { notice: note, warning: note },
     now: () => state.now,
     onStatus: (isOk) => void state.status.push(isOk),
@@ -125,4 +126,29 @@ it('rejects with the reason when the final save fails', async () => {
   await turns();
   writes[0]?.fail(new SnapshotError('disk', 'ENOSPC'));
   await expect(stopped).rejects.toThrow('ENOSPC');
+});
+
+it('saves a replacement of all data only when it is whole', async () => {
+  const { saves, writes, state } = begin([[1, 1]]);
+  const earlier = saves.save();
+  const filled = Promise.withResolvers<void>();
+  const replaced = saves.replacing(async () => {
+    state.changes++;
+    await saves.afterFlush();
+    await filled.promise;
+  });
+  await turns();
+  expect(state.changes, 'it waits for the earlier save').toBe(0);
+  writes[0]?.done();
+  await earlier;
+  await turns();
+  state.now += 5000;
+  saves.review();
+  await turns();
+  expect([state.changes, writes.length]).toEqual([1, 1]);
+  filled.resolve();
+  await expect.poll(() => writes).toHaveLength(2);
+  writes[1]?.done();
+  await replaced;
+  expect([saves.count, saves.unsaved]).toEqual([2, 0]);
 });
