@@ -15,7 +15,6 @@ import { nodeModules } from './bundle/node-modules.mjs';
 import { bundledPackages, noticesOf, sbomOf } from './bundle/notices.mjs';
 import { describeOptions } from './bundle/option-types.mjs';
 import { buildPages } from './bundle/pages.mjs';
-import { usePlainNames } from './bundle/private-names.mjs';
 import { threadText } from './bundle/threads.mjs';
 import { timeModules } from './bundle/time-modules.mjs';
 import { copyTypes } from './bundle/types.mjs';
@@ -48,8 +47,6 @@ const files = inlineFiles((module) => {
 const noThreads = inlineFiles((module) => {
   throw new Error(`${module}: nested workers cannot be bundled`);
 });
-
-usePlainNames(DIST);
 
 // First, because the bundle includes the pages.
 const metafiles = [await buildPages(ROOT)];
