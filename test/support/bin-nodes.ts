@@ -74,9 +74,7 @@ export class BinNodes {
 
   /** The digest of each node's visible keys. */
   digests(): Promise<unknown[]> {
-    return Promise.all(
-      this.nodes.map((_, i) => this.call(['DBSIZE'], i).then(() => this.call(['DEBUG', 'DIGEST'], i))),
-    );
+    return Promise.all(this.nodes.map((_, i) => this.call(['DEBUG', 'DIGEST'], i)));
   }
 
   async close(): Promise<void> {

@@ -10,7 +10,7 @@ import { TextClient } from '../../support/text-client.js';
 import { waitFor } from '../../support/wait.js';
 
 const TIMEOUT_MS = 120_000;
-const { cluster, open } = useCluster(3, { shards: 4 });
+const { cluster, open } = useCluster(3, { shards: 4, 'enable-debug-command': 'yes' });
 
 async function leaderAndFollower(): Promise<[ClusterNode, ClusterNode]> {
   const leader = await cluster().leader();
@@ -68,6 +68,24 @@ it('a follower that lags calls no replaced function', { timeout: TIMEOUT_MS }, a
   await ask(follower, 'PING');
   for (const link of cluster().around(follower.id)) link.clear();
   expect(String(await reply)).toMatch(/^(2$|-CLUSTERDOWN)/);
+});
+
+it.each([
+  [['DIGEST'], /^0+$/],
+  [['DIGEST-VALUE', 'fresh'], /^0+$/],
+  [['OBJECT', 'fresh'], /no such key/],
+  [['SDSLEN', 'fresh'], /no such key/],
+])('a follower that lags does not answer DEBUG %j from old data', { timeout: TIMEOUT_MS }, async (words, old) => {
+  const [leader, follower] = await leaderAndFollower();
+  const client = await open(follower);
+  await ask(follower, 'FLUSHALL');
+  expect(String(await ask(follower, 'DEBUG', ...words))).toMatch(old);
+  for (const link of cluster().around(follower.id)) link.hold();
+  await ask(leader, 'SET', 'fresh', 'value');
+  const reply = client.call('DEBUG', ...words);
+  await ask(follower, 'PING');
+  for (const link of cluster().around(follower.id)) link.clear();
+  expect(String(await reply)).not.toMatch(old);
 });
 
 it('an existing index is refused without a log entry, but not by a follower that lags', {

@@ -15,7 +15,6 @@ async function pipeline(client: RawClient, ...requests: Word[][]): Promise<unkno
 }
 
 async function digests(): Promise<unknown[]> {
-  for (const client of clients) await client.call('DBSIZE');
   return [...new Set(await Promise.all(clients.map((client) => client.call('DEBUG', 'DIGEST'))))];
 }
 

@@ -3,12 +3,16 @@
 import type { Answer, CommandContext, Handlers } from '../../../acceptor/clients/handler.js';
 import { Failure, OK, Status } from '../../../rings/messages/value.js';
 import { wrongArguments } from '../../request/arguments.js';
+import { readBarrier } from '../../request/up-to-date.js';
 import { type Parts, SUBCOMMANDS } from './subcommands.js';
 
 const NOT_ALLOWED = new Failure(
   'ERR DEBUG command not allowed. If the enable-debug-command option is set to "local", you can run it from a local ' +
     'connection, otherwise you need to set this option in the configuration file, and then restart the server.',
 );
+
+/** The subcommands that read keys. Like any read, they see all acknowledged writes. */
+const READS = ['digest', 'digest-value', 'htstats', 'htstats-key', 'listpack', 'object', 'quicklist', 'sdslen'];
 
 function debug(context: CommandContext<Parts>): Answer | Promise<Answer> {
   const { server, client, words, args } = context;
@@ -22,8 +26,13 @@ function debug(context: CommandContext<Parts>): Answer | Promise<Answer> {
   if (subcommand === undefined || rest.length < subcommand.minArgs || rest.length > subcommand.maxArgs) {
     return wrongArguments(context, args[0]);
   }
-  const answer = subcommand.run(context, rest, args.slice(1));
-  return answer === undefined ? OK : answer;
+  const run = (): Answer | Promise<Answer> => {
+    const answer = subcommand.run(context, rest, args.slice(1));
+    return answer === undefined ? OK : answer;
+  };
+  // A transaction has waited already, and may hold the shards that the log needs to catch up.
+  const barrier = READS.includes(name) && !context.isQueued ? readBarrier(server, context.connection) : undefined;
+  return barrier === undefined ? run() : barrier.then((error) => error ?? run());
 }
 
 function help(): Answer {

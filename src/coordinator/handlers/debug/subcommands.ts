@@ -15,6 +15,7 @@ import { Failure, OK } from '../../../rings/messages/value.js';
 import type { LeaderlessParts } from '../../leaderless/leaderless.js';
 import { integerOf, SYNTAX_ERROR } from '../../request/arguments.js';
 import { errorAmong, optionsOf } from '../../request/replies.js';
+import type { ClusterParts } from '../../topology/parts.js';
 import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 import { rewriteConfig } from '../server/config.js';
 import { digest, digestValue } from './digest.js';
@@ -78,6 +79,7 @@ export type Parts = Environment &
   TrackingParts &
   PersistenceParts &
   ScriptParts &
+  ClusterParts &
   LeaderlessParts;
 
 /** Runs a subcommand. Returning undefined replies OK. */

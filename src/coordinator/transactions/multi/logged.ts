@@ -20,6 +20,7 @@ import { frameSize, isWhole, writeFrame } from '../../../rings/messages/frames.j
 import { Failure } from '../../../rings/messages/value.js';
 import { copyOf } from '../../../shards/wasm/copy.js';
 import { readInteger } from '../../request/arguments.js';
+import { readBarrier } from '../../request/up-to-date.js';
 import { isFlush } from '../eval/script-command.js';
 import { hasResults, type LoggedTransaction, type Outcome, type PartResult, WATCH_CHANGED } from '../logged/outcome.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
@@ -30,7 +31,6 @@ import type { MixedTransaction } from './mixed.js';
 import type { TransactionParts } from './parts.js';
 import { checkAgain, decodeQueued, prepareScript, type QueuedCommand } from './queued-command.js';
 import type { Transaction } from './transaction.js';
-import { readBarrier } from './watch.js';
 
 /** A longer segment is one large request. */
 const COPIED_AT_ONCE = 32 * 1024;

@@ -29,6 +29,7 @@ import { runWork, settled, type Work } from '../../../acceptor/scheduling/work.j
 import { COMMAND_NOT_LOADING, COMMAND_UNIT, COMMAND_WRITE } from '../../../engine/layout/command.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import { encodeAnswer } from '../../request/measure.js';
+import { readBarrier } from '../../request/up-to-date.js';
 import { gateRefusal } from './conditions.js';
 import { divertExec } from './divert.js';
 import { logMixed } from './logged.js';
@@ -37,7 +38,7 @@ import type { TransactionParts } from './parts.js';
 import { mayWrite } from './queued-command.js';
 import { splitting } from './splitting.js';
 import { beginQueue, discardTransaction, endWatching, execAbort } from './state.js';
-import { readBarrier, watch } from './watch.js';
+import { watch } from './watch.js';
 
 type Context = CommandContext<TransactionParts>;
 

@@ -2,10 +2,10 @@
 
 import type { Answer, CommandContext } from '../../../acceptor/clients/handler.js';
 import { Watcher } from '../../../acceptor/clients/watcher.js';
-import type { Connection } from '../../../acceptor/connection/connection.js';
 import { outcomeOf, runWork, settled, type Work } from '../../../acceptor/scheduling/work.js';
 import { ShardSet } from '../../../base/shard-set.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
+import { readBarrier } from '../../request/up-to-date.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress } from '../scheduler/unit.js';
 import { WATCHES_PER_STEP } from '../watches.js';
@@ -23,20 +23,6 @@ export function watch(context: Context): Answer | Promise<Answer> {
   if (context.connection.queue !== undefined) return new Failure('ERR WATCH inside MULTI is not allowed');
   context.client.watcher ??= new Watcher();
   return runWork(watchAll(context, context.client.watcher));
-}
-
-/** With a log, waits until this node has all acknowledged writes. Undefined if there is no need. */
-export function readBarrier(
-  server: TransactionParts,
-  connection: Connection,
-): Promise<Failure | undefined> | undefined {
-  const log = server.replication();
-  if (log === undefined || log.mayRead(connection)) return undefined;
-  if (server.cluster.isEnabled && log.lane.reads.acceptsStale(connection)) return undefined;
-  return log.readable().then(
-    () => undefined,
-    (error: Error) => new Failure(error.message),
-  );
 }
 
 function* watchAll(context: Context, watcher: Watcher): Work<Answer> {
