@@ -196,7 +196,7 @@ export class Clients {
     connection.wait(CLOSING);
     connection.beforeSend?.();
     connection.releaseOutput();
-    connection.socket.uncork?.();
+    connection.output.uncork();
     connection.socket.destroy();
     this.closed(connection);
   }

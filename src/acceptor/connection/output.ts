@@ -49,7 +49,8 @@ export type OutputState = UnreadWatch &
     | 'delay'
     | 'lose'
     | 'hold'
-    | 'noteCork'
+    | 'cork'
+    | 'uncork'
   >;
 
 export class Output {
@@ -67,7 +68,7 @@ export class Output {
   /** The socket has retained a slab range since the last `flushPosts`. */
   #keepsSlab = false;
   #isHeld = false;
-  /** All that the socket buffers has been written since it was corked. */
+  /** The socket is corked, and was empty then: its bytes wait for `uncork`, not for the client. */
   #isFreshlyCorked = false;
   #ending = false;
   #pumping = false;
@@ -142,9 +143,15 @@ export class Output {
     this.#socket.uncork?.();
   }
 
-  /** Call before the socket is corked, and with false when it is uncorked. */
-  noteCork(on: boolean): void {
-    this.#isFreshlyCorked = on && this.#socket.writableLength === 0;
+  /** Joins all output until `uncork` in one write. */
+  cork(): void {
+    this.#isFreshlyCorked = this.#socket.writableLength === 0;
+    this.#socket.cork?.();
+  }
+
+  uncork(): void {
+    this.#socket.uncork?.();
+    this.#isFreshlyCorked = false;
   }
 
   /** Whether the client has not taken earlier output. Bytes that wait only for the uncorking do not count. */

@@ -132,8 +132,7 @@ export class FramerStops {
   #cork(connection: Connection): void {
     if (this.#isCorked) return;
     this.#isCorked = true;
-    connection.output.noteCork(true);
-    connection.socket.cork?.();
+    connection.output.cork();
   }
 
   endRead(connection: Connection): void {
@@ -141,8 +140,7 @@ export class FramerStops {
       const { dispatcher } = this.#options;
       // The replies to the read's last requests join the write too, unless they would come later anyway.
       if (connection.staged !== 0 && dispatcher.log === undefined && !dispatcher.usesRings) dispatcher.flushStaged();
-      connection.socket.uncork?.();
-      connection.output.noteCork(false);
+      connection.output.uncork();
     }
     this.#isCorked = false;
     this.#count = 0;

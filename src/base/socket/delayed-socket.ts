@@ -37,6 +37,14 @@ export class DelayedSocket implements OutputSocket {
     this.#hold(() => this.#socket.end(taken));
   }
 
+  cork(): void {
+    this.#socket.cork?.();
+  }
+
+  uncork(): void {
+    this.#socket.uncork?.();
+  }
+
   destroy(): void {
     this.#socket.destroy();
   }

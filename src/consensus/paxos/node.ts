@@ -122,7 +122,7 @@ export class PaxosNode<Command, Reply> {
   lead(wanted: Wanted): Configuration | undefined {
     const store = this.#application;
     if (store !== 0) this.#coordinator.applicants.set(this.#options.id, store);
-    // The first configuration needs all nodes, so the leader's withdrawal holds it back.
+    // The first configuration needs every node to apply, so none is proposed while the leader is unwilling.
     else if (!this.isWilling) this.#coordinator.applicants.delete(this.#options.id);
     return this.#coordinator.lead(wanted);
   }

@@ -43,9 +43,8 @@ export class Leaderless {
   /** This turn's requests. */
   #unsent: RegisterRequest[] = [];
   #nextNumber = 1;
-  #isAllowed = false;
-  /** The last reported reason not to allow the registers. */
-  #obstacle = '';
+  /** Why the registers are not allowed, or '' if they are. Undefined until the consensus thread has been told. */
+  #obstacle: string | undefined;
 
   constructor(server: Parts) {
     const { leaderlessDatabase } = server.config.current;
@@ -71,7 +70,7 @@ export class Leaderless {
   /** Call when that thread has ended, and so answers nothing more. The next one must be allowed anew. */
   detach(): void {
     this.#post = undefined;
-    this.#isAllowed = false;
+    this.#obstacle = undefined;
     this.#unsent = [];
     const numbers = [...this.#waiting.keys()];
     this.take({ numbers, replies: numbers.map(() => ENDED) });
@@ -112,12 +111,10 @@ export class Leaderless {
   review(): void {
     if (this.#post === undefined) return;
     const obstacle = this.#findObstacle(this.database as number);
-    if (obstacle !== '' && obstacle !== this.#obstacle)
-      this.#server.log.warning(`The leaderless database can't be used: ${obstacle}`);
+    if (obstacle === this.#obstacle) return;
     this.#obstacle = obstacle;
-    const isAllowed = obstacle === '';
-    if (isAllowed !== this.#isAllowed) this.#post({ type: 'registers-allowed', isAllowed });
-    this.#isAllowed = isAllowed;
+    if (obstacle !== '') this.#server.log.warning(`The leaderless database can't be used: ${obstacle}`);
+    this.#post({ type: 'registers-allowed', isAllowed: obstacle === '' });
   }
 
   #findObstacle(database: number): string {

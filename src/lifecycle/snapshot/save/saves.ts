@@ -171,7 +171,10 @@ export class Saves implements Saving {
     return this.#flushSaved;
   }
 
-  /** Runs a flush and the writes that fill the server again, and saves only then: a crash leaves the old data or the new. */
+  /**
+   * Runs `replace`, a flush and the writes that fill the server again, with no save in between. Without a log, a crash
+   * therefore leaves the old data or the new.
+   */
   async replacing(replace: () => Promise<void>): Promise<void> {
     this.#replacements++;
     try {
