@@ -32,7 +32,7 @@ import { Listeners } from './listeners.js';
 import { Maintenance, type MaintenanceParts } from './maintenance.js';
 import { hashKey, makeMemories } from './memories.js';
 import { withHeldClients } from './place/held-clients.js';
-import { leaveRoster } from './place/leaving.js';
+import { leaveRoster, passOnLead } from './place/leaving.js';
 import type { Placement } from './place/placement.js';
 import { type Deferral, startShardThreads } from './shard-threads.js';
 import { Shutdown } from './shutdown.js';
@@ -507,11 +507,12 @@ export class Server {
       this.#lingering = undefined;
       if (lingering.isCut) how = { ...how, isHurried: true };
     }
-    if (this.#hasStarted && this.#hasRoster)
-      await leaveRoster(this.parts, how.isHurried === true ? 0 : shutdownTimeout * 1000 - (performance.now() - began));
+    const spareMs = (): number => (how.isHurried === true ? 0 : shutdownTimeout * 1000 - (performance.now() - began));
+    if (this.#hasStarted && this.#hasRoster) await leaveRoster(this.parts, spareMs());
     // Without holders there is no pause, in which an embedded client's next call would still be served.
     const holders = this.parts.routing.locks?.stop(shutdownTimeout * LOCKS_GRACE_MS);
     if (holders !== undefined) await holders;
+    if (this.parts.routing.isDivided) await passOnLead(this.parts, async () => this.durability?.handOver(), spareMs());
     this.#stillServes = false;
     if (this.#hasStarted) this.#snapshots.keepOwnCopy();
     const { save } = this.#options.config.current;

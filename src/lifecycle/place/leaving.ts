@@ -1,4 +1,4 @@
-/** What a node without a disk does before its shutdown (shutdown.ts). It serves its clients meanwhile. */
+/** What a node of a partitioned cluster, or one without a disk, does before its shutdown (shutdown.ts). It serves its clients meanwhile. */
 
 import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
 import type { Client } from '../../acceptor/clients/client.js';
@@ -15,19 +15,33 @@ const RELEASE_MS = 2000;
 const IDLE_MS = 100;
 
 export async function leaveRoster(server: ServerParts, limitMs: number): Promise<void> {
-  const { groups, routing, pause } = server;
+  const { groups, pause } = server;
   const until = monotonic() + FORWARDED_PART * limitMs;
   pause.end();
   const announced = within(groups.links.times.roundMs, groups.standing.keeper?.announceStop());
   const keys = await groups.membership.handOver(HAND_OVER_PART * limitMs);
   if (keys === 'the hottest') void groups.standing.keeper?.announceStop(true);
   if (keys !== undefined) {
-    // Other nodes have sent requests until they heard of the last move, and may still be connecting for some.
-    const quietAt = monotonic() + groups.links.times.roundMs;
+    const since = monotonic();
     await releaseClients(server, Math.min(RELEASE_MS, until - monotonic()));
-    while ((monotonic() < quietAt || routing.incoming.areBusy) && monotonic() < until) await after(POLL_MS);
+    await awaitForwarded(server, since, until);
   }
   await announced;
+}
+
+/** A link that closes under a forwarded write leaves its outcome unknown. So other groups first turn to a new leader. */
+export async function passOnLead(server: ServerParts, handOver: () => Promise<void>, limitMs: number): Promise<void> {
+  const leads = (): boolean => server.replication()?.status?.role === 'leader';
+  if (!leads() || limitMs <= 0) return;
+  const until = monotonic() + Math.min(FORWARDED_PART * limitMs, RELEASE_MS);
+  await handOver();
+  if (!leads()) await awaitForwarded(server, monotonic(), until);
+}
+
+/** Other nodes have sent requests until they heard of a change at `since`, and may still be connecting for some. */
+async function awaitForwarded({ groups, routing }: ServerParts, since: number, until: number): Promise<void> {
+  const quietAt = since + groups.links.times.roundMs;
+  while ((monotonic() < quietAt || routing.incoming.areBusy) && monotonic() < until) await after(POLL_MS);
 }
 
 /**
