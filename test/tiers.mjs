@@ -99,7 +99,10 @@ export const GATE = [
   ...filesIn('ecosystem', 'next-handlers programs'),
   // The features of clusters
   ...filesIn('integration/cluster', 'atomic-reads eviction sentinel secret registers snapshots'),
-  ...filesIn('integration/groups', 'growing isolation leaderless misses pipelines read-leases split tls zones'),
+  ...filesIn(
+    'integration/groups',
+    'any-keys growing isolation leaderless misses pipelines read-leases split tls zones',
+  ),
   ...filesIn('integration/diskless', 'overlap'),
   // Faults of one server: a slow reader, a lost client, a crashed thread, a signal, damaged files, too few descriptors
   ...filesIn('integration', 'backpressure disconnect crash stop process snapshots/damaged-snapshots open-files'),

@@ -10,7 +10,8 @@ export const LAYERS = {
     environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal sockets pubsub clients
     stats replication`,
   'src/coordinator': 'lua search partition topology request blocking transactions leaderless handlers',
-  'src/coordinator/transactions': 'session runner watches.ts scheduler scripts parts.ts functions logged eval multi',
+  'src/coordinator/transactions':
+    'session runner watches.ts scheduler scripts parts.ts functions logged split eval multi',
   'src/coordinator/lua': 'number runtime syntax codegen compile.ts base lib index.ts',
   'src/library': 'bundle embed adapters testing entries',
 };

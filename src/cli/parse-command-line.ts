@@ -34,7 +34,6 @@ const CACHE_CLUSTER: Partial<Config> = {
   clusterStorage: 'memory',
   replicas: 1,
   clusterCrossSlot: 'split',
-  clusterMissWhenDown: true,
 };
 export interface ServeLine extends Resolved {
   readonly kind: 'serve';

@@ -58,8 +58,7 @@ const CACHE_HELP = `
 Defaults:
   --maxmemory-policy allkeys-lru          keep what was written or read lately
   --cluster-storage memory --replicas 1   with --join: no disk, and one copy of each key
-  --cluster-cross-slot split              with --join: transactions and scripts may use any keys
-  --cluster-miss-when-down yes            with --join: the keys of a dead node are misses
+  --cluster-cross-slot split              with --join: commands, transactions and scripts may use any keys
 
 Examples:
   ringshard cache --maxmemory 1gb

@@ -168,8 +168,7 @@ export class Maintenance {
 
 function watchEventFeeds({ config, groups, eventFeeds }: ServerParts): void {
   groups.onChange(eventFeeds.review);
-  for (const option of ['cluster-keyspace-events', 'notify-keyspace-events'] as const)
-    config.on(option, () => queueMicrotask(eventFeeds.review));
+  config.on('notify-keyspace-events', () => queueMicrotask(eventFeeds.review));
 }
 
 function watchLoad({ config, log, clients }: ServerParts): () => void {

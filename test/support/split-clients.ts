@@ -34,13 +34,43 @@ const FORMS = {
   nested: ([first, ...rest]) => transaction([declared(DECLARED, [first as Access]), undeclared(rest)]),
   'script first': (accesses) =>
     transaction([declared(DECLARED, accesses.slice(0, -1)), commandOf(accesses.at(-1) as Access)]),
+  scanning: (accesses) => [
+    ['EVAL', `redis.call('SCAN', 0, 'COUNT', 1) ${UNDECLARED}`, ...undeclared(accesses).slice(2)],
+  ],
+  // Its accesses are reads, and then writes.
+  watched: (accesses) => [
+    ['WATCH', ...accesses.map(({ key }) => key)],
+    ...accesses.filter(({ token }) => !token).map(commandOf),
+    ...transaction(accesses.filter(({ token }) => token).map(commandOf)),
+  ],
+  // Its accesses are reads.
+  mget: (accesses) => [['MGET', ...accesses.map(({ key }) => key)]],
   // A canary: nothing keeps these commands together.
   pipeline: (accesses) => accesses.map(commandOf),
 } satisfies Record<string, (accesses: readonly Access[]) => Word[][]>;
 
 type Form = keyof typeof FORMS;
 
-const ISOLATED = Object.keys(FORMS).filter((form) => form !== 'pipeline') as Form[];
+/** These are isolated also through faults, and at a follower. */
+export const ISOLATED: readonly Form[] = [
+  'transaction',
+  'declared',
+  'iterating',
+  'undeclared',
+  'partly declared',
+  'nested',
+  'script first',
+];
+
+function lengthsIn(form: Form, replies: readonly unknown[]): unknown[] {
+  const last = replies.at(-1);
+  if (form === 'pipeline') return [...replies];
+  if (form === 'mget' && Array.isArray(last)) return last.map((value) => value?.length ?? 0);
+  return form === 'watched' && Array.isArray(last)
+    ? [...replies.filter((reply) => typeof reply === 'number'), ...last]
+    : [last].flat(3);
+}
+
 const REFUSALS = /^-(?:EXECABORT|CLUSTERDOWN|TRYAGAIN|LOADING|MISCONF|OOM) /;
 
 export interface SplitOptions {
@@ -101,11 +131,12 @@ export class SplitClients {
     const form = random.pick(this.#options.forms ?? ISOLATED);
     const first = random.pick(this.keys);
     if (random.chance(0.25)) return ['pipeline', [access(first, true)]];
-    if (random.chance(0.1)) return [form, [access(first, false), access(first, true)]];
+    if (form !== 'mget' && random.chance(0.1)) return [form, [access(first, false), access(first, true)]];
     const keys = [first, random.pick(this.keys.filter((key) => key !== first))];
     for (let more = random.chance(0.1) ? 6 : random.below(3); more > 0; more--) keys.push(random.pick(this.keys));
     const share = random.pick([0, 0.5, 0.5, 1]);
-    return [form, keys.map((key) => access(key, random.chance(share)))];
+    const accesses = keys.map((key) => access(key, form !== 'mget' && random.chance(share)));
+    return [form, form === 'watched' ? accesses.toSorted((a, b) => Number(!b.token) - Number(!a.token)) : accesses];
   }
 
   async #send(client: RawClient, name: string, random: Random): Promise<void> {
@@ -117,7 +148,11 @@ export class SplitClients {
     const replies = await client.replies(requests.length).catch((error: Error) => {
       if (!client.isClosed) throw new Error(`no reply to ${unit.name}: ${error.message}`);
     });
-    const lengths = (replies?.slice(form === 'pipeline' ? 0 : -1).map(plain) ?? ['closed']).flat(3);
+    const lengths = replies === undefined ? ['closed'] : lengthsIn(form, replies.map(plain));
+    if (form === 'watched' && lengths[0] === null) {
+      unit.outcome = 'refused';
+      return;
+    }
     const error = lengths.find((length) => typeof length !== 'number');
     if (error === undefined) {
       unit.outcome = 'done';

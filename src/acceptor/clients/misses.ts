@@ -1,10 +1,10 @@
 /**
- * `cluster-miss-when-down`: answers a plain read whose group cannot be reached as if its keys did not exist. Each place
- * that can refuse a read asks here first.
+ * Answers a plain read as if its keys did not exist: if the cluster has given their group up, or with
+ * `cluster-miss-when-down` if that cannot be reached. Each place that can refuse a read asks here first.
  */
 import { isWord } from '../../config/commands/find-keys.js';
 import type { Command } from '../../config/commands/table.js';
-import type { LiveConfig } from '../../config/index.js';
+import { type Config, isDiskless, type LiveConfig } from '../../config/index.js';
 import { STRICT_READS } from '../../config/options/forwarding.js';
 import { CONN_CLUSTERED, CONN_REDIRECTED } from '../../engine/layout/connection.js';
 import { SetOf, type Value } from '../../rings/messages/value.js';
@@ -13,6 +13,12 @@ import type { ConnectionRecords } from '../connection/connection-records.js';
 import { encodeReply } from '../connection/resp.js';
 import type { Clients } from './clients.js';
 import { missReply } from './memcached-replies.js';
+
+/** The error of a request whose group a cluster without disks has given up. Its keys are gone for good. */
+export const GROUP_LOST = "CLUSTERDOWN the key's group is lost, and another one is about to take its place";
+
+/** Whether a lookup waits for a group that is down, for MISS_WAIT_MS, because that may soon be back or given up. */
+export const lookupsWait = (config: Config): boolean => config.clusterMissWhenDown || isDiskless(config);
 
 /** Undefined if the arguments make it no plain read. */
 type Miss = (args: readonly Uint8Array[]) => Value | undefined;
@@ -51,9 +57,15 @@ export class Misses {
     this.#records = records;
   }
 
-  /** Whether this error of the connection's reads becomes a miss. A client that tracks keys would keep the miss. */
+  /** Whether this error of the connection's reads becomes a miss. */
   replaces(connection: Connection, error: string): boolean {
-    if (!this.#config.current.clusterMissWhenDown || !error.startsWith('CLUSTERDOWN ')) return false;
+    const isMiss =
+      error === GROUP_LOST || (this.#config.current.clusterMissWhenDown && error.startsWith('CLUSTERDOWN '));
+    return isMiss && this.#takesMisses(connection);
+  }
+
+  /** A client that tracks keys would keep the miss. */
+  #takesMisses(connection: Connection): boolean {
     if ((this.#records.flags(connection) & (CONN_CLUSTERED | CONN_REDIRECTED)) !== 0) return false;
     const client = this.#clients.find(connection);
     // A datagram has no client.
@@ -62,10 +74,10 @@ export class Misses {
     return !isLink && !isInternal && tracking === undefined && watcher === undefined && !name.startsWith(STRICT_READS);
   }
 
-  /** Whether the request may be a lookup that would miss, here or at the node that has forwarded it. */
-  concerns(connection: Connection, command: Command, error: string): boolean {
-    const isForwarded = connection.hops !== 0 && this.#config.current.clusterMissWhenDown;
-    if (!(isForwarded ? error.startsWith('CLUSTERDOWN ') : this.replaces(connection, error))) return false;
+  /** Whether the request may be a lookup that waits instead of getting this error. */
+  waits(connection: Connection, command: Command, error: string): boolean {
+    if (!lookupsWait(this.#config.current) || !error.startsWith('CLUSTERDOWN ')) return false;
+    if (connection.hops === 0 && !this.#takesMisses(connection)) return false;
     return connection.isMemcached ? !command.flags.has('write') : MISSES.has(command.name);
   }
 

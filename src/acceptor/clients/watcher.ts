@@ -26,7 +26,9 @@ export class Watcher {
   bytes = 0;
   /** A command has written one of the keys. Up to date while their shards are locked. */
   isWritten = false;
-  /** Ends the watches that another group keeps for it. */
+  /** Called when a command or a move has set that. */
+  onWritten: (() => void) | undefined;
+  /** Ends the watches that other groups keep for it. */
   onClear: (() => void) | undefined;
   /** The watcher belongs to a guard, which is replicated state: only entries of the log may change it. */
   readonly isGuard: boolean;

@@ -3,6 +3,7 @@
  * read-only.
  */
 import { debugAssert } from '../../base/assert.js';
+import { READING_SIZE } from '../../engine/layout/routes.js';
 import type { DeferredBatch } from './exchange.js';
 
 /** The one command that the acceptor may be running for a client (turn/acceptor-requests.ts). */
@@ -137,6 +138,30 @@ export class Forwarded extends InFlight {
    * meanwhile (handlers/pipelined.ts).
    */
   tags: Map<string, number> | undefined;
+
+  /** Where its unanswered writes have gone, as in ROUTES_WRITING. Out of date once all its requests are answered. */
+  writing = 0;
+  /** While it has MGETs that may be repeated: a bit for each of their slots, which its later requests must not use. */
+  readSlots: Uint8Array | undefined;
+  #reads = 0;
+  #spareSlots: Uint8Array | undefined;
+
+  noteWriting(route: number): void {
+    this.writing = route;
+  }
+
+  /** Counts such an MGET until `endRead`. Returns `readSlots`. */
+  beginRead(): Uint8Array {
+    this.add(1);
+    this.#spareSlots ??= new Uint8Array(READING_SIZE);
+    if (this.#reads++ === 0) this.readSlots = this.#spareSlots.fill(0);
+    return this.#spareSlots;
+  }
+
+  endRead(): void {
+    this.add(-1);
+    if (--this.#reads === 0) this.readSlots = undefined;
+  }
 
   countTags(tags: readonly string[], step: 1 | -1): void {
     const counts = this.tags ?? new Map<string, number>();

@@ -57,7 +57,7 @@ export interface PubSub extends Audience {
   /** The number of receivers that `publish` would report. Sends nothing. */
   receiversOf(channel: Name): number;
   /** Disconnects all who may listen to a channel that begins with `start`, or with `isWhole` to that very channel. */
-  closeSubscribers(start: Name, isWhole: boolean): void;
+  closeSubscribers(start: Name, isWhole: boolean, sparesClusterClients?: boolean): void;
 }
 
 /** The read-only queries about subscriptions. */
@@ -161,7 +161,7 @@ export class PubSubRegistry implements PubSub {
     return this.subscribersOf('channel', channel) + patterns.sum(matching, channel);
   }
 
-  closeSubscribers(start: Name, isWhole: boolean): void {
+  closeSubscribers(start: Name, isWhole: boolean, sparesClusterClients = false): void {
     const { channel, pattern } = this.#topics;
     const mayMatch = (glob: Name): boolean => (isWhole ? matchesGlob(glob, start) : mayMatchAfter(glob, start));
     const channels = isWhole ? [start] : [...channel.names()].filter((name) => name.startsWith(start));
@@ -169,7 +169,8 @@ export class PubSubRegistry implements PubSub {
       ...channels.flatMap((name) => channel.receiversOf(name)),
       ...[...pattern.names()].filter(mayMatch).flatMap((name) => pattern.receiversOf(name)),
     ];
-    for (const receiver of new Set(receivers)) receiver.disconnect?.();
+    for (const receiver of new Set(receivers))
+      if (!(sparesClusterClients && receiver.isClusterClient)) receiver.disconnect?.();
   }
 
   subscribersOf(kind: TopicKind, name: Name): number {

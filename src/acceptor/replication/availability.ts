@@ -9,6 +9,7 @@ import type { Flag } from '../../rings/flag.js';
 import type { ConsensusStatus } from '../../rings/messages/consensus.js';
 import { MISS_WAIT_MS, overdueTicks, TROUBLES, type Trouble } from '../../rings/messages/trouble.js';
 import type { Client } from '../clients/client.js';
+import { lookupsWait } from '../clients/misses.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { TrackingParts } from '../clients/tracking/parts.js';
 import type { Environment } from '../environment.js';
@@ -87,10 +88,12 @@ export class Availability {
   #update(): void {
     this.#updateGate();
     const { config, gate } = this.#server;
-    const { clusterMissWhenDown, clusterAllowReadsWhenDown } = config.current;
     if (gate.downError === undefined) this.#downMs = 0;
-    // A miss is a wrong answer if the group only elects a leader, so reads wait for longer than writes.
-    const waits = clusterMissWhenDown && !clusterAllowReadsWhenDown && this.#overdueMs + this.#downMs < MISS_WAIT_MS;
+    // A cache's clients expect no error from a lookup, so reads wait out an election.
+    const waits =
+      lookupsWait(config.current) &&
+      !config.current.clusterAllowReadsWhenDown &&
+      this.#overdueMs + this.#downMs < MISS_WAIT_MS;
     const error = waits ? undefined : gate.downError;
     if (error === this.#readError) return;
     this.#readError = error;

@@ -9,12 +9,13 @@ import { nameOf } from '../../acceptor/clients/tracking/tracking.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import { PIPELINING } from '../../acceptor/connection/special-states.js';
 import type { AcceptorRequest } from '../../acceptor/turn/acceptor-requests.js';
-import { blocks } from '../../config/commands/blocking.js';
+import { blocks, wakes } from '../../config/commands/blocking.js';
 import { isWord } from '../../config/commands/find-keys.js';
 import { runsScript } from '../../config/commands/queueing.js';
 import { type Command, commandById } from '../../config/commands/table.js';
 import { COMMAND_UNIT, COMMAND_WRITE } from '../../engine/layout/command.js';
 import { LOCAL_COMMAND, LOCAL_SPREAD, LOCAL_UNROUTED } from '../../engine/layout/connection.js';
+import { WRITING_ANYWHERE } from '../../engine/layout/routes.js';
 import { TAG_BYTES_MAX } from '../../engine/layout/tags.js';
 import { isInvalidation } from '../partition/routing/route-table.js';
 import { awaitsForwarded } from '../partition/routing/send-window.js';
@@ -37,6 +38,21 @@ function mayRenewTag({ forwarded: { tags } }: Connection, command: Command, requ
   return request.args.some((arg) => arg.length <= TAG_BYTES_MAX && tags.has(nameOf(arg)));
 }
 
+/** Whether the request must wait for all earlier replies, although it could follow those requests on their way. */
+function mustFollow(
+  server: TransactionParts,
+  connection: Connection,
+  command: Command,
+  request: AcceptorRequest,
+): boolean {
+  const { readSlots, writing } = connection.forwarded;
+  if (mayRenewTag(connection, command, request)) return true;
+  // An MGET that is repeated must not see the effects of later requests (transactions/split/quiet-read.ts).
+  if (readSlots !== undefined && command.name !== 'mget') return true;
+  // Whoever pops an element may look for what was written before it, in any group.
+  return writing === WRITING_ANYWHERE && server.routing.isDivided && wakes(command) && command.name !== 'restore';
+}
+
 const mayForward = ({ routing }: TransactionParts, connection: Connection): boolean =>
   connection.hops === 0 && routing.singles.relays.mayOwn(connection);
 
@@ -47,7 +63,7 @@ const mayForwardExec = (server: TransactionParts, client: Client): boolean =>
 export function isOrderedByLog(server: TransactionParts, connection: Connection, request: AcceptorRequest): boolean {
   const client = ordinaryClient(server, connection);
   const command = commandById(request.command) as Command;
-  if (client === undefined || mayRenewTag(connection, command, request)) return false;
+  if (client === undefined || mustFollow(server, connection, command, request)) return false;
   const writes = command.flags.has('write');
   if (request.reason === LOCAL_UNROUTED)
     return runsScript(command) ? mayForward(server, connection) : connection.hops === 0 && writes && isPlain(command);
@@ -86,7 +102,7 @@ export function overlapsForwarded(server: TransactionParts, connection: Connecti
   if (reason !== LOCAL_COMMAND && reason !== LOCAL_SPREAD && reason !== LOCAL_UNROUTED) return false;
   const client = ordinaryClient(server, connection);
   const command = commandById(request.command) as Command;
-  if (client === undefined || connection.isLeaderless || mayRenewTag(connection, command, request)) return false;
+  if (client === undefined || connection.isLeaderless || mustFollow(server, connection, command, request)) return false;
   if (connection.isMemcached) return reason === LOCAL_UNROUTED && command.name.endsWith('|store');
   if (runsScript(command)) return mayForward(server, connection);
   if (command.name === 'exec')

@@ -115,7 +115,6 @@ function subscribing(kind: TopicKind): Handler<Parts & ClusterParts> {
         break;
       }
       server.pubsub.subscribe(subscriber, kind, name);
-      if (!subscriber.isClusterClient) server.eventFeeds.noteSubscription(name);
       subscriber.confirm(command.name, name, countOf(subscriber, kind));
     }
     updateSubscriber(server, client);

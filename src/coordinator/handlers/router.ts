@@ -8,6 +8,7 @@
  *     if it outlasts a slice                 job, continued by the shard          engine/job/job.ts
  *   short, with keys in another group        forwarded in a bundle                partition/routing/forwarder.ts
  *   any other with keys in another group     forwarded alone, or MOVED            partition/routing/routing.ts
+ *     of several slots, if they are split    its steps, under slot locks          transactions/split/command.ts
  *   very many keys, or whole databases       a part for each shard                multi-shard/spread.ts
  *   FT.SEARCH, FT.INFO                       a job on each shard of all groups    search/search.ts
  *   RENAME, SINTER, ... over several shards  cross-shard command in a lock round  multi-shard/cross-shard.ts
@@ -48,6 +49,7 @@ import { isRefusal } from '../../acceptor/stats/command-stats.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../../acceptor/turn/acceptor-requests.js';
 import { staysFrame } from '../../acceptor/turn/acceptor-requests.js';
+import { blocks } from '../../config/commands/blocking.js';
 import { isPausable } from '../../config/commands/pausable.js';
 import { runsScript } from '../../config/commands/queueing.js';
 import { requestText, SHOWN_MAX } from '../../config/commands/replies/command-docs.js';
@@ -73,6 +75,7 @@ import type { Call } from '../blocking/call.js';
 import type { LeaderlessParts } from '../leaderless/leaderless.js';
 import { QuickLeaderless } from '../leaderless/quick.js';
 import { hasKeys, isInvalidation } from '../partition/routing/route-table.js';
+import type { Ways } from '../partition/routing/routing.js';
 import { awaitLease } from '../request/await-lease.js';
 import { catchUp, seemsFull } from '../request/catch-up.js';
 import { decodeArguments } from '../request/decode-arguments.js';
@@ -87,9 +90,9 @@ import { readsIndex } from '../search/reads.js';
 import { noteGreeting } from '../topology/announced-role.js';
 import type { ClusterParts } from '../topology/parts.js';
 import type { LoggedUnitParts } from '../transactions/logged/logged-units.js';
-import { divertWatch } from '../transactions/multi/divert.js';
 import { confirmQueued, reject } from '../transactions/multi/queueing.js';
 import { splitting } from '../transactions/multi/splitting.js';
+import { divertWatch } from '../transactions/multi/watched.js';
 import type { UnitParts } from '../transactions/parts.js';
 import type { ScriptParts } from '../transactions/scripts/scripts.js';
 import type { WatchParts } from '../transactions/watches.js';
@@ -351,12 +354,16 @@ export class CommandRouter<Parts extends RouterParts>
     }
     if (pause.mode !== undefined && isPausable(command))
       return pause.waitForEnd(client).then((isOver) => (isOver ? again() : NO_REPLY));
+    const here: Ways['here'] = (args) => this.#serve(connection, named, { command, request: { args } }, LOCAL_UNROUTED);
+    const context = (): CommandContext<Parts> => this.#context(connection, resolved);
     const diverted =
       command.name === 'watch'
-        ? divertWatch(this.#server, client, command, request)
-        : routing.divert(client, command, request, (args) =>
-            this.#serve(connection, named, { command, request: { args } }, LOCAL_UNROUTED),
-          );
+        ? divertWatch(this.#server, client, command, request, here)
+        : routing.divert(client, command, request, {
+            here,
+            underLocks: () => splitting()[blocks(command) ? 'splitBlocking' : 'splitCommand'](context()),
+            quietly: (ownerOf, own) => splitting().readQuietly(context(), ownerOf, own),
+          });
     if (diverted instanceof Failure) return refuse(diverted);
     if (diverted !== undefined)
       return diverted.then((answer) => (answer === undefined ? again() : this.#follow(connection, command, answer)));
@@ -455,9 +462,7 @@ export class CommandRouter<Parts extends RouterParts>
    */
   #refusal(connection: Connection, { command, request }: Resolved, isAllowed: boolean): Failure | undefined {
     const { access, clients } = this.#server;
-    // On a relay with a user's rules, the locks are the other node's requests and not the user's.
-    const isOfNode = connection.hops !== 0 && (command.name === 'group|lock' || command.name === 'group|unlock');
-    const isRestricted = connection.user?.isUnrestricted === false && !isOfNode;
+    const isRestricted = connection.user?.isUnrestricted === false;
     const forbidden = isAllowed || !isRestricted ? undefined : access.refusal(connection, command, request.args);
     if (forbidden !== undefined) return forbidden;
     const client = clients.of(connection);
@@ -476,7 +481,7 @@ export class CommandRouter<Parts extends RouterParts>
     const writes = context.command.flags.has('write');
     if (replication === undefined) return writes ? this.#afterServing(this.#spread(context)) : this.#spread(context);
     const { connection, command } = context;
-    if (writes && !hasKeys(command) && this.#server.routing.mayMeetLock())
+    if (writes && !hasKeys(command) && this.#server.routing.mayMeetLock(connection))
       return this.#server.routing.afterLocks(connection, async () => this.#runMultiShard(context));
     if (command.name === 'flushall' && this.#server.leaderless.hasRegisters)
       return flushLeaderlessToo(context, replication.change(context));

@@ -1,4 +1,4 @@
-/** With `cluster-miss-when-down`, lets a lookup wait on a node that lacks its lease, which it may soon have again. */
+/** Lets a lookup wait on a node that lacks its lease, which it may soon have again. */
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
@@ -15,7 +15,7 @@ export function awaitLease(
   command: Command,
 ): Promise<string | undefined> | undefined {
   const error = gate.isFenced ? gate.refusal(command) : undefined;
-  if (error === undefined || !misses.concerns(connection, command, error)) return undefined;
+  if (error === undefined || !misses.waits(connection, command, error)) return undefined;
   const service = groups.standing.awaitService();
   if (service === undefined) return undefined;
   connection.command.setDiverted(true);

@@ -113,7 +113,7 @@ export class Watches {
   /** Treats the keys that `isLost` accepts as written: either for this node's clients, or for the guards. */
   spoil(isLost: (watch: Watch) => boolean, ofGuards = false): void {
     for (const watchers of this.#byHash.values()) {
-      for (const [watcher, own] of watchers) watcher.isWritten ||= watcher.isGuard === ofGuards && own.some(isLost);
+      for (const [watcher, own] of watchers) if (watcher.isGuard === ofGuards && own.some(isLost)) markWritten(watcher);
     }
   }
 
@@ -134,7 +134,7 @@ export class Watches {
         watch.hasNamesake = true;
         continue;
       }
-      watch.watcher.isWritten = true;
+      markWritten(watch.watcher);
       // Further writes of a hot key then cost nothing.
       this.#remove(watch);
     }
@@ -178,6 +178,11 @@ export class Watches {
 
 const HASH = new BigUint64Array(1);
 const HASH_BYTES = new Uint8Array(HASH.buffer);
+
+function markWritten(watcher: Watcher): void {
+  watcher.isWritten = true;
+  watcher.onWritten?.();
+}
 
 function counter({ engine }: ShardPort, offset: number): number {
   return engine.words[(WATCHES + offset) >> 2] as number;

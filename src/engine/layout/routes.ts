@@ -12,10 +12,19 @@ export const ROUTES_DIVIDED: u32 = 192;
 export const ROUTES_CHECKS_TAGS: u32 = 193;
 /** u8: 1 if the next call of the framer must look at ROUTES_LOCKS. */
 export const ROUTES_CHECKS_LOCKS: u32 = 194;
+/** u8: 1 if the next call of the framer must look at ROUTES_READING. */
+export const ROUTES_CHECKS_READS: u32 = 195;
 /** u32: the most requests that the next call of the framer may forward. */
 export const ROUTES_FORWARD_LIMIT: u32 = 196;
 /** u32: the bytes used at ROUTES_RECORDS. */
 export const ROUTES_USED: u32 = 200;
+/** u32: the time for ROUTES_WRITTEN_AT. */
+export const ROUTES_NOW: u32 = 204;
+/** u16: the id of GROUP if the next call of the framer may take GROUP QUIET (wire/quiet.ts), and else 0. */
+export const ROUTES_QUIET_COMMAND: u32 = 208;
+/** u8: where the connection's unanswered writes have gone: 0 if it has none, the route plus 1, or WRITING_ANYWHERE. */
+export const ROUTES_WRITING: u32 = 210;
+export const WRITING_ANYWHERE: u32 = 255;
 /** A bit by route: a guest of this node leads that group, so cluster clients are not redirected for it. */
 export const ROUTES_NEAR: u32 = 224;
 /** The requests that the last call has forwarded: u8 route, 0 once taken | u8 spare | u16 mark | u32 bytes | bytes */
@@ -27,7 +36,12 @@ export const ROUTES_BUNDLE: u32 = ROUTES_RECORDS + RECORDS_SIZE;
 export const ROUTES_LOCKS: u32 = ROUTES_BUNDLE + RECORDS_SIZE + 64;
 export const DATABASE_LOCKS: u32 = 16384;
 export const LOCKS: u32 = DATABASE_LOCKS + 64;
-export const ROUTES_SIZE: u32 = ROUTES_LOCKS + LOCKS;
+/** u32 by slot: when its last exclusive lock ended, in monotonic milliseconds that wrap around. */
+export const ROUTES_WRITTEN_AT: u32 = ROUTES_LOCKS + LOCKS;
+/** A bit by slot: an MGET of the connection may have to read it again. */
+export const ROUTES_READING: u32 = ROUTES_WRITTEN_AT + 4 * DATABASE_LOCKS;
+export const READING_SIZE: u32 = DATABASE_LOCKS / 8;
+export const ROUTES_SIZE: u32 = ROUTES_READING + READING_SIZE;
 
 export const LOCK_FREE: u32 = 0;
 export const LOCK_SHARED: u32 = 1;

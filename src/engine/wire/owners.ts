@@ -6,14 +6,15 @@ import { CACHE_LEASE, CACHE_SET, COPY, MOVE, RESTORE } from "../generated/comman
 import { FRAME_ARGC, FRAME_COMMAND } from "../layout/batch";
 import { ROUTE_ELSEWHERE, ROUTE_HERE, SLOT_BINS } from "../layout/bins";
 import {
-  COMMAND_BLOCKING, COMMAND_FLAGS, COMMAND_LOCAL, COMMAND_NOT_LOADING, COMMAND_PAUSABLE, COMMAND_SPLIT_ARRAY,
-  COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_UNIT, COMMAND_WRITE,
+  COMMAND_BLOCKING, COMMAND_DENY_OOM, COMMAND_FEEDS, COMMAND_FLAGS, COMMAND_LOCAL, COMMAND_NOT_LOADING,
+  COMMAND_PAUSABLE, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_UNIT, COMMAND_WRITE,
 } from "../layout/command";
 import { CONN_CLUSTERED, CONN_DATABASE, CONN_FLAGS, CONN_SCREENED } from "../layout/connection";
 import { BIN_SLOTS } from "../layout/placement";
 import {
   DATABASE_LOCKS, LOCK_FREE, LOCK_SHARED, PLACE_AWAY, PLACE_CROSS, PLACE_KEYED, PLACE_REACHING, PLACE_ROUTE_SHIFT,
-  PLACE_SCATTERED, ROUTES_BINS, ROUTES_CHECKS_LOCKS, ROUTES_CHECKS_TAGS, ROUTES_DIVIDED, ROUTES_LOCKS, ROUTES_NEAR,
+  PLACE_SCATTERED, ROUTES_BINS, ROUTES_CHECKS_LOCKS, ROUTES_CHECKS_READS, ROUTES_CHECKS_TAGS, ROUTES_DIVIDED,
+  ROUTES_LOCKS, ROUTES_NEAR, ROUTES_READING, ROUTES_WRITING, WRITING_ANYWHERE,
 } from "../layout/routes";
 import { commandEntry } from "./commands";
 import { forward } from "./forward";
@@ -29,6 +30,9 @@ export const FORWARDED: u32 = 1;
 export const UNDECIDED: u32 = 2;
 
 export const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
+
+/** A command with both flags can add what another client waits for. */
+const PUSHES: u32 = COMMAND_FEEDS | COMMAND_DENY_OOM;
 
 /** `routes` is a block as in layout/routes.ts, or 0 unless the cluster is partitioned. */
 export function setRoutes(routes: u32): void {
@@ -81,6 +85,31 @@ function mayGiveTags(id: u32, flags: u32): bool {
   return id == CACHE_SET || id == CACHE_LEASE || id == RESTORE || (flags & COMMAND_LOCAL) != 0;
 }
 
+/**
+ * Notes where a write goes. Returns false if the request must wait for the connection's earlier ones: a push for writes in
+ * other groups, which its consumer may look for, and anything for an MGET that may read its keys again.
+ */
+@inline
+function keepsOrder(id: u32, flags: u32, place: u32): bool {
+  const routes: usize = framer().routes;
+  if ((flags & (COMMAND_WRITE | COMMAND_LOCAL)) != 0) {
+    const earlier: u32 = load<u8>(routes, ROUTES_WRITING);
+    const own = (place & (PLACE_KEYED | PLACE_SCATTERED)) == PLACE_KEYED ? (place >> PLACE_ROUTE_SHIFT) + 1 : WRITING_ANYWHERE;
+    const all = earlier == 0 || earlier == own ? own : WRITING_ANYWHERE;
+    store<u8>(routes, all, ROUTES_WRITING);
+    if (all == WRITING_ANYWHERE && (flags & PUSHES) == PUSHES && id != RESTORE) return false;
+  }
+  return load<u8>(routes, ROUTES_CHECKS_READS) == 0 || ((flags & COMMAND_LOCAL) == 0 && !isBeingRead(routes));
+}
+
+function isBeingRead(routes: usize): bool {
+  for (let key = firstKey(frameAt); key != 0; key = nextKey(frameAt, key)) {
+    const slot = slotOfArgument(keyArgument(key));
+    if (((<u32>load<u8>(routes + (slot >> 3), ROUTES_READING) >> (slot & 7)) & 1) != 0) return true;
+  }
+  return false;
+}
+
 /** Checks the current request, and forwards it if it can. */
 export function checkOwner(connection: usize, id: u32, flags: u32, args: u32): u32 {
   if (load<u8>(framer().routes, ROUTES_CHECKS_TAGS) != 0 && mayGiveTags(id, flags)) return UNDECIDED;
@@ -91,6 +120,7 @@ export function checkOwner(connection: usize, id: u32, flags: u32, args: u32): u
   const database: u32 = load<u8>(connection, CONN_DATABASE);
   if (load<u8>(framer().routes, ROUTES_CHECKS_LOCKS) != 0 && meetsLock(frameAt, database)) return UNDECIDED;
   const place = locateFrame(frameAt, database);
+  if (load<u8>(framer().routes, ROUTES_DIVIDED) != 0 && !keepsOrder(id, flags, place)) return UNDECIDED;
   if ((place & (PLACE_CROSS | PLACE_AWAY | PLACE_REACHING)) == 0) return OWNED;
   const state: u32 = load<u16>(connection, CONN_FLAGS);
   if ((place & (PLACE_SCATTERED | PLACE_REACHING)) != 0) return UNDECIDED;

@@ -19,6 +19,7 @@ import {
 } from "../layout/connection";
 import { SCAN_COUNT_MAX } from "../layout/cursor";
 import { QUEUE_UNANSWERED, QUEUEING_CHECKED, QUEUEING_NEVER } from "../layout/queue";
+import { ROUTES_QUIET_COMMAND } from "../layout/routes";
 import { concernsWaiters } from "../wait/route";
 import { commandEntry, fitsArity } from "./commands";
 import { isForAcceptor, pausedFor } from "./gate";
@@ -31,6 +32,7 @@ import { showToMonitors } from "./monitor";
 import { checkOwner, FORWARDED, mayQueue, OWNED, SPLITTABLE } from "./owners";
 import { gatherMessage } from "./publish";
 import { addToQueue, shardsOfRequest } from "./queue";
+import { enterQuietRead } from "./quiet";
 import {
   fitsBatch, forgetKept, frameAt, isInHeap, isWhole, markExternals, moveToHeap, sealFrame, takeOutOfHeap,
 } from "./request";
@@ -68,6 +70,9 @@ export function routeRequest(connection: usize): u32 {
   }
   if (mayReachLeaderless(f, id)) return local(connection, id, argc - 1, LOCAL_LEADERLESS);
   if (f.routes != 0) {
+    if (id == <u32>load<u16>(f.routes, ROUTES_QUIET_COMMAND) && isOrdinary && enterQuietRead(f.routes, connection)) {
+      return routeRequest(connection);
+    }
     const owner = checkOwner(connection, id, flags, argc - 1);
     if (owner != OWNED) return owner == FORWARDED ? FRAMED_ALL : local(connection, id, argc - 1, LOCAL_UNROUTED);
   }

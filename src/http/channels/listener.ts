@@ -12,7 +12,6 @@ import type { Environment } from '../../acceptor/environment.js';
 import type { Delivery, MessageEncoder, Name } from '../../acceptor/pubsub/delivery.js';
 import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import { type Subscriber, Subscriptions, type TopicKind } from '../../acceptor/pubsub/registry.js';
-import type { ClusterParts } from '../../coordinator/topology/parts.js';
 import { keysRefusal } from '../key-access.js';
 import { Problem } from '../problem.js';
 import { Backlog } from './backlog.js';
@@ -32,7 +31,7 @@ export interface Transport {
 
 /** The part of HttpContext that a listener needs. */
 interface ListenerContext {
-  readonly server: Environment & ClientParts & PubSubParts & Pick<ClusterParts, 'eventFeeds'>;
+  readonly server: Environment & ClientParts & PubSubParts;
   readonly listeners: { scheduleFlush(listener: Listener): void };
 }
 
@@ -68,7 +67,6 @@ export class Listener implements Subscriber {
       throw new Problem(413, `at most ${limit} channels and patterns on one connection (http-batch-limit)`);
     }
     server.pubsub.subscribe(this, kind, name);
-    server.eventFeeds.noteSubscription(name);
   }
 
   /** Whether `http-api` and the user's ACL still permit every subscription. */

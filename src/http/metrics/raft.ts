@@ -19,14 +19,12 @@ export function addRaft(text: MetricsText, server: ClusterParts & ClientParts): 
     const help = 'Times that this node has seen a cluster without disks forget keys';
     text.add('counter', 'ringshard_cluster_forgotten_total', help, server.groups.standing.forgotten);
     text.add('gauge', 'ringshard_cluster_tolerated_failures', 'Further nodes that may fail', toleratedFailures(server));
-    const { splitUnits, unisolatedUnits, refusals, partialScripts } = server.routing.crossSlot;
+    const { splitUnits, refusals } = server.routing.crossSlot;
     const count = (name: string, what: string, value: number): void =>
       text.add('counter', `ringshard_cluster_${name}_total`, what, value);
     count('down_misses', 'Keys reported missing because their group could not be reached', server.misses.count);
-    count('cross_slot_splits', 'Transactions and scripts that ran command by command', splitUnits);
-    count('cross_slot_unisolated', 'Split transactions and scripts that gave up their locks', unisolatedUnits);
+    count('cross_slot_splits', 'Commands, transactions and scripts that ran under slot locks', splitUnits);
     count('cross_slot_refusals', 'CROSSSLOT errors of plain clients', refusals);
-    count('partial_scripts', 'Scripts of plain clients that scanned or flushed only one group', partialScripts);
   }
   const document = clusterDocument(server);
   if (document === undefined) return;

@@ -1,5 +1,5 @@
 /** Copies and replaces an embedded server's data through ordinary commands, so that it works alike in every mode. */
-import { type CacheEntry, lacksCommand } from '../../acceptor/clients/in-process/cache-entry.js';
+import { type CacheEntry, lacksCommand, requestsOfEntry } from '../../acceptor/clients/in-process/cache-entry.js';
 import type { InProcessClient } from '../../acceptor/clients/in-process/client.js';
 import type { Reply } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
@@ -79,16 +79,7 @@ async function copyOfEntry(client: InProcessClient, key: Buffer, ttl: number | b
   const entry = await entryOf(client, key);
   if (entry === undefined) return undefined;
   if (entry === null || entry[0] === null) return [];
-  const [value, flags, period, isMarked, tags] = entry;
-  if (flags === 0 && period === 0 && isMarked === 0 && tags.length === 0) return undefined;
-  const request: Word[] = ['CACHE.SET', key, value];
-  const hasPeriod = ttl !== -1 && period !== 0;
-  if (hasPeriod) request.push('PX', ttl, 'STALE', period);
-  if (flags !== 0) request.push('MCFLAGS', flags);
-  if (isMarked !== 0) request.push('OUTDATED');
-  if (tags.length !== 0) request.push('TAGS', ...tags);
-  // PX alone cannot say that the stale period has begun.
-  return ttl === -1 ? [request] : [request, ['PEXPIRE', key, ttl]];
+  return requestsOfEntry(key, entry, ttl, 'relative');
 }
 
 /** Undefined in the leaderless database, whose strings have no attributes. */

@@ -74,12 +74,8 @@ export class Guest {
     this.server = server;
     this.#host = host;
     const { groups, notifications, pubsub } = server.parts;
-    // While a guest leads, clients subscribe at its host. With `all`, the plain ones get the events through a feed.
-    notifications.audience = () => {
-      if (!groups.leads) return pubsub;
-      const { config, pubsub: ofHost } = host.parts;
-      return config.current.clusterKeyspaceEvents === 'all' ? ofHost.clusterClients : ofHost;
-    };
+    // While a guest leads, cluster clients subscribe at its host. The plain ones get the events through a feed.
+    notifications.audience = () => (groups.leads ? host.parts.pubsub.clusterClients : pubsub);
     groups.standing.keeper = host.parts.groups.standing.keeper;
     if (incarnation !== undefined) groups.standing.serveFor(incarnation);
     groups.onChange(() => tell(server, host));

@@ -195,7 +195,7 @@ export function wire(options: WiringOptions): Wiring {
     cluster,
     groups,
     everywhere: new Everywhere({ ...core, clients, groups }),
-    eventFeeds: new EventFeeds({ ...environment, ...messageParts }, groups),
+    eventFeeds: new EventFeeds(messageParts, groups),
     eventQueues: new EventQueues(log, keyNotes),
     sentinelEvents: new SentinelEvents({ ...environment, cluster, pubsub }),
     routing,

@@ -35,7 +35,7 @@ export function forwardLeaseMs(tickMs: number): number {
   return Math.max(2500, 50 * tickMs);
 }
 
-/** With `cluster-miss-when-down`, reads miss only once a trouble has lasted this long. It outlasts a pause or an election. */
+/** A cache's lookups wait until a trouble has lasted this long. It outlasts a pause or an election. */
 export const MISS_WAIT_MS = 5000;
 
 /** Nodes without a disk wait this long for silent ones that have their data. Then they begin anew, if they are a majority. */

@@ -9,7 +9,7 @@ import { expect, it, onTestFailed } from 'vitest';
 import { makeCluster } from '../../integration/diskless/support.js';
 import { Child } from '../../support/child.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
-import { type Diskless, infoField } from '../../support/diskless.js';
+import type { Diskless } from '../../support/diskless.js';
 import { pathOf } from '../../support/frameworks.js';
 import { ask } from '../../support/groups.js';
 import { waitFor } from '../../support/wait.js';
@@ -113,5 +113,4 @@ it.skipIf(!HAS_LARAVEL).each([
   for (const worker of workers) worker.signal('SIGTERM');
   expect(await Promise.all(workers.map(({ exited }) => exited))).toEqual(workers.map(() => 0));
   expect(jobs().sort((a, b) => a - b)).toEqual(range(pushed).map((i) => i + 1));
-  expect(await infoField(first, 'cluster', 'cluster_cross_slot_unisolated')).toBe('0');
 });

@@ -1,11 +1,10 @@
 /** The split transactions and scripts of many clients are serializable among plain writers, while slots and leaders move. */
 import { expect, it, onTestFailed } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
-import { infoField } from '../../support/diskless.js';
 import { ask, binOfKey } from '../../support/groups.js';
 import { Random } from '../../support/random.js';
 import { ifThorough, SEED, sized } from '../../support/seed.js';
-import { SplitClients } from '../../support/split-clients.js';
+import { ISOLATED, SplitClients } from '../../support/split-clients.js';
 import { sleep } from '../../support/wait.js';
 import { moveSome, startNodes } from './cluster.js';
 
@@ -21,7 +20,9 @@ it.each([
   const first = nodes[0] as ClusterNode;
   const random = new Random(SEED);
   onTestFailed(() => console.log(`SEED=${SEED} npx vitest run test/fuzz/split/isolation`));
-  const clients = new SplitClients(() => nodes, { seed: SEED, prefix: '', clients: 12, keys: 10 });
+  // A follower answers an MGET of its own group's keys without regard to locks.
+  const forms = [...ISOLATED, 'scanning', 'watched', ...(replicas === 1 ? (['mget', 'mget'] as const) : [])] as const;
+  const clients = new SplitClients(() => nodes, { seed: SEED, prefix: '', clients: 12, keys: 10, forms });
   const bins = [...new Set([0, ...clients.keys.map(binOfKey)])];
   try {
     for (let moves = 0; clients.history.length < sized(6000) || moves < MOVES_MIN; await sleep(50)) {
@@ -34,7 +35,11 @@ it.each([
   }
   await clients.verify(first);
   expect(Object.fromEntries(clients.errors)).toEqual({});
-  for (const node of nodes) expect(await infoField(node, 'cluster', 'cluster_cross_slot_unisolated')).toBe('0');
+  for (const form of forms)
+    expect(
+      clients.history.filter(({ name, outcome }) => name.startsWith(form) && outcome === 'done'),
+      form,
+    ).not.toEqual([]);
 
   const canary = new SplitClients(() => nodes, { seed: SEED, prefix: 'c', clients: 12, keys: 10, forms: ['pipeline'] });
   while (canary.history.length < 1000) await sleep(50);

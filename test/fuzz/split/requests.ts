@@ -5,7 +5,7 @@ import type { Word } from '../../support/raw-client.js';
 type Words = Word[];
 
 const SLOTS = 12;
-const KINDS = ['string', 'count', 'list', 'hash'] as const;
+const KINDS = ['string', 'count', 'list', 'hash', 'set', 'zset', 'geo', 'hll', 'stream', 'json'] as const;
 export const KEYS = KINDS.flatMap((kind) => Array.from({ length: SLOTS }, (_, i) => `${kind}:{${i}}`));
 
 /** Calls the commands in its arguments, each of which follows its number of words. */
@@ -29,6 +29,34 @@ const COUNT_ALL = "local sum = 0 for i = 1, #KEYS do sum = sum + redis.call('INC
 const SOMETIMES =
   "local n = redis.call('INCR', KEYS[1]) if n % 3 == 0 then return redis.call('INCR', ARGV[1]) end return n";
 export const LIBRARY = `#!lua name=fuzz\nredis.register_function('all', function(KEYS, ARGV) ${CALL_ALL('pcall')} end)`;
+
+/**
+ * A request for each command that takes several keys. `@type` is a key, and `#` a small number. No reply may depend on the
+ * order within a set, and no command here waits.
+ */
+export const ON_SEVERAL_KEYS =
+  `MSETNX @string # @string #, MSETEX 2 @string # @string # NX EX 100000, MSETEX 2 @string # @count # KEEPTTL,
+  LCS @count @count IDX, BITOP XOR @count @count @count, TOUCH @list @set, UNLINK @set @zset @geo @hll,
+  RENAME @string @string, RENAME @hash @hash, RENAME @stream @stream, RENAMENX @list @list, RENAME @json @json,
+  COPY @count @count, COPY @string @string REPLACE, COPY @zset @zset REPLACE,
+  SMOVE @set @set #, SINTER @set @set, SUNION @set @set, SDIFF @set @set, SINTERCARD 2 @set @set, SUNIONCARD 2 @set @set,
+  SDIFFCARD 2 @set @set, SINTERSTORE @set @set @set, SUNIONSTORE @set @set @set, SDIFFSTORE @set @set @set,
+  LMOVE @list @list LEFT RIGHT, LMOVE @list @list RIGHT UP, RPOPLPUSH @list @list, LMOVEM @list @list LEFT LEFT COUNT 2 OBO,
+  LMPOP 3 @list @list @list RIGHT COUNT 2, SORT @list ALPHA STORE @list, ZMPOP 2 @zset @zset MIN,
+  ZUNION 2 @zset @set WITHSCORES, ZINTER 2 @zset @zset, ZDIFF 2 @zset @zset, ZINTERCARD 2 @zset @zset,
+  ZUNIONSTORE @zset 2 @zset @zset AGGREGATE MAX, ZINTERSTORE @zset 2 @zset @zset, ZDIFFSTORE @zset 2 @zset @zset,
+  ZRANGESTORE @zset @zset 0 1, PFCOUNT @hll @hll, PFMERGE @hll @hll @hll,
+  GEOSEARCHSTORE @geo @geo FROMLONLAT 0 0 BYRADIUS 300 km, GEORADIUS @geo 0 0 300 km STORE @geo,
+  GEORADIUSBYMEMBER @geo # 300 km STOREDIST @zset, JSON.MGET @json @json $,
+  XREAD COUNT 2 STREAMS @stream @stream 0 #, XREAD MAXCOUNT 2 STREAMS @stream @stream 0 0,
+  XREADGROUP GROUP g c COUNT 1 NOACK STREAMS @stream @stream > >`.split(/,\s+/);
+/** These do not wait within a transaction or script. */
+export const BLOCKING =
+  `BLPOP @list @list 0, BRPOP @list @list @list 0, BLMOVE @list @list LEFT LEFT 0, BRPOPLPUSH @list @list 0,
+  BLMOVEM @list @list RIGHT LEFT 0, BLMPOP 0 2 @list @list LEFT, BZPOPMIN @zset @zset 0, BZPOPMAX @zset @zset 0,
+  BZMPOP 0 2 @zset @zset MAX COUNT 2, BLPOP @list @list -1`.split(/,\s+/);
+const FILLS = `SADD @set #, SADD @set #, ZADD @zset # #, GEOADD @geo # # #, PFADD @hll #, XADD @stream 1-* field #,
+  XGROUP CREATE @stream g 0 MKSTREAM, JSON.SET @json $ #, RPUSH @list # #`.split(/,\s+/);
 
 export class Requests {
   readonly #random: Random;
@@ -64,6 +92,16 @@ export class Requests {
     return `${this.#random.chance(0.02) ? this.#random.pick(KINDS) : kind}:{${this.#slot ?? this.#random.below(SLOTS)}}`;
   }
 
+  #filled(templates: readonly string[]): Words {
+    const fill = (word: string): Word =>
+      word[0] === '@'
+        ? this.#key(word.slice(1) as (typeof KINDS)[number])
+        : word === '#'
+          ? this.#random.below(4)
+          : word;
+    return this.#random.pick(templates).split(' ').map(fill);
+  }
+
   #tag(): string {
     return `tag${this.#random.below(4)}`;
   }
@@ -87,6 +125,8 @@ export class Requests {
       [12, () => ['MGET', ...anyKeys()]],
       [8, () => ['MSET', ...this.#some(1, 5, () => [this.#key('string'), this.#value()]).flat()]],
       [8, () => [this.#random.pick(['DEL', 'EXISTS']), ...anyKeys()]],
+      [30, () => this.#filled(FILLS)],
+      [25, () => this.#filled(ON_SEVERAL_KEYS)],
       [2, () => ['CACHE.INVALIDATE', this.#tag()]],
       [2, () => this.#random.pick([['PING'], ['PUBLISH', 'channel', 'message']])],
       [2, () => ['SELECT', Number(this.#random.chance(0.2))]],
@@ -95,7 +135,7 @@ export class Requests {
   }
 
   #inUnit(): Words {
-    return this.#random.chance(0.03) ? ['BLPOP', this.#key('list'), 0] : this.#command();
+    return this.#random.chance(0.08) ? this.#filled(BLOCKING) : this.#command();
   }
 
   #queued(): Words[] {

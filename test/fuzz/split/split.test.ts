@@ -1,6 +1,7 @@
 /** One client's requests get the same replies from a cluster that splits, while its slots move, as from a single server. */
 import { isDeepStrictEqual } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
+import { COMMANDS } from '../../../src/config/commands/table.js';
 import { binOf } from '../../../src/coordinator/partition/protocol/map.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { infoField } from '../../support/diskless.js';
@@ -10,7 +11,7 @@ import { plain, RawClient, request, type Word } from '../../support/raw-client.j
 import { IS_THOROUGH, ifThorough, SEED, sized } from '../../support/seed.js';
 import { useServers } from '../../support/servers.js';
 import { moveSome, startNodes } from './cluster.js';
-import { KEYS, LIBRARY, Requests } from './requests.js';
+import { BLOCKING, KEYS, LIBRARY, ON_SEVERAL_KEYS, Requests } from './requests.js';
 
 const servers = useServers();
 const BINS = [...new Set(KEYS.map(binOfKey)), binOf(1, 0)];
@@ -22,6 +23,10 @@ const ALL_DATA = [0, 1].flatMap((database) => [
     ['GET', key],
     ['LRANGE', key, 0, -1],
     ['HGETALL', key],
+    ['SORT', key, 'ALPHA'],
+    ['XRANGE', key, '-', '+'],
+    ['JSON.GET', key],
+    ['CACHE.TAGS', key],
     ['PERSIST', key],
   ]),
 ]);
@@ -40,6 +45,24 @@ async function compare(clients: readonly RawClient[], pipeline: readonly Word[][
   const lines = pipeline.map((words, i) => `${i === at ? '>' : ' '} ${shown(words)}`);
   throw new Error([`expected ${shown(expected[at])}`, `received ${shown(received[at])}`, ...lines, REPLAY].join('\n'));
 }
+
+it('draws every command that takes several keys', () => {
+  const drawn = new Set([...ON_SEVERAL_KEYS, ...BLOCKING].map((words) => words.split(' ')[0]?.toLowerCase()));
+  const several = COMMANDS.filter(
+    ({ name, place, keys }) =>
+      place === 'shard' &&
+      name[0] !== '_' &&
+      (keys.length > 1 || keys.some(({ last, counted }) => last !== 0 || counted)),
+  );
+  // `Requests` has rules of its own for the first four. JSON.MSET checks each group's share by itself.
+  expect(several.map(({ name }) => name).filter((name) => !drawn.has(name))).toEqual([
+    'mget',
+    'mset',
+    'del',
+    'exists',
+    'json.mset',
+  ]);
+});
 
 it.each([
   { storage: 'memory', count: 3, replicas: 1, shards: 1, protocol: 2 },

@@ -31,7 +31,11 @@ it('frees the clients that wait for a silent node, and tells tracking clients', 
   c.stop();
   for (const key of KEYS) waiting.send(request('GET', key));
   const replies = (await waiting.replies(KEYS.length)).map(plain);
-  expect(replies).toContainEqual(expect.stringMatching(/^-CLUSTERDOWN/));
+  // They miss once the node is given up, and fail if that takes over 5 s.
+  expect([...new Set(replies.map((reply) => (/^-CLUSTERDOWN/.test(String(reply)) ? null : reply)))].sort()).toEqual([
+    null,
+    'old',
+  ]);
   expect(plain(await tracker.reply())).toEqual(['invalidate', null]);
   await waitFor(async () => !String(await waiting.call('MGET', ...KEYS)).startsWith('-'), LONG.timeout);
   for (const client of [waiting, tracker]) client.close();

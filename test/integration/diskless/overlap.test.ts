@@ -15,10 +15,6 @@ const ROUNDS = 10;
 
 const KINDS: Record<string, (near: string, far: string) => Word[][]> = {
   MGET: (near, far) => [['MGET', near, far]],
-  MSET: (near, far) => [
-    ['MSET', near, 1, far, 1],
-    ['GET', near],
-  ],
   'a long SET': (near, far) => [
     ['SET', far, PAGE],
     ['SET', near, PAGE],
@@ -29,7 +25,6 @@ const KINDS: Record<string, (near: string, far: string) => Word[][]> = {
     ['CACHE.SET', far, 1, 'TAGS', 'c'],
   ],
   transactions: (...keys) => keys.flatMap((key) => [['MULTI'], ['SET', key, 1], ['EXEC'], ['GET', key]]),
-  'a split series': (...keys) => [['MULTI'], ...[...keys, ...keys, ...keys].map((key) => ['SET', key, 1]), ['EXEC']],
   scripts: (...keys) => keys.map((key) => ['EVAL', "return redis.call('SET', KEYS[1], 1)", 1, key]),
 };
 
@@ -37,11 +32,11 @@ describe.each(['memory', 'disk'])('with storage in %s', (storage) => {
   let cluster: Diskless | Groups;
   let asked: ClusterNode;
   let owner: ClusterNode;
-  let [near, far] = ['', ''];
+  let [near, far, last] = ['', '', ''];
 
-  async function keyAt(node: ClusterNode): Promise<string> {
+  async function keyAt(node: ClusterNode, index = 0): Promise<string> {
     const { groups, group } = await statusOf(node);
-    return tagIn(groups.find(({ id }) => id === group)?.bins[0] as number);
+    return tagIn(groups.find(({ id }) => id === group)?.bins[index] as number);
   }
 
   beforeAll(async () => {
@@ -49,37 +44,48 @@ describe.each(['memory', 'disk'])('with storage in %s', (storage) => {
     if (cluster instanceof Diskless) await (await cluster.heal()).settle();
     for (const node of cluster.nodes) await ask(node, 'CONFIG', 'SET', 'cluster-balance', 'no');
     [asked, owner] = cluster.nodes as [ClusterNode, ClusterNode];
-    [near, far] = [await keyAt(asked), await keyAt(owner)];
+    [near, far, last] = [await keyAt(asked), await keyAt(owner), await keyAt(asked, 1)];
   }, LONG.timeout);
   afterAll(() => cluster.end());
 
   /** `send` ends with a write of `last`. Its first run opens the links. */
-  async function expectOverlap(send: (last: string) => Promise<unknown>): Promise<void> {
-    const last = `${near}last`;
-    const expected = await send(last);
+  async function expectOverlap(send: () => Promise<unknown>): Promise<void> {
+    const expected = await send();
     await ask(asked, 'DEL', last);
     onTestFinished(() => owner.resume());
     owner.stop();
-    const replies = send(last);
+    const replies = send();
     await waitFor(async () => (await ask(asked, 'EXISTS', last)) === 1);
     owner.resume();
     expect(await replies).toEqual(expected);
   }
 
-  it.each(Object.entries(KINDS))('%s', LONG, async (_, kind) => {
+  async function expectPipelineOverlap(round: Word[][]): Promise<void> {
     const client = await asked.open();
     onTestFinished(() => client.close());
-    await expectOverlap(async (last) => {
-      const all = [...Array.from({ length: ROUNDS }, () => kind(near, far)).flat(), ['SET', last, 1]];
+    await expectOverlap(async () => {
+      const all = [...Array.from({ length: ROUNDS }, () => round).flat(), ['SET', last, 1]];
       client.send(Buffer.concat(all.map((words) => request(...words))));
       return (await client.replies(all.length)).map(plain);
     });
+  }
+
+  it.each(Object.entries(KINDS))('%s', LONG, (_, kind) => expectPipelineOverlap(kind(near, far)));
+
+  it('an MSET in a store, which takes no locks', LONG, async () => {
+    const setMode = (mode: string) => ask(asked, 'CONFIG', 'SET', 'cluster-cross-slot', mode);
+    await setMode('refuse');
+    onTestFinished(async () => void (await setMode('split')));
+    await expectPipelineOverlap([
+      ['MSET', near, 1, far, 1],
+      ['GET', near],
+    ]);
   });
 
   it("memcached's long set", LONG, async () => {
     const client = await TextClient.open(asked.ports.memcached);
     onTestFinished(() => client.close());
     const set = (key: string) => `set ${key} 0 0 ${PAGE.length}\r\n${PAGE}\r\n`;
-    await expectOverlap((last) => client.ask(set(far).repeat(ROUNDS) + set(last), ROUNDS + 1));
+    await expectOverlap(() => client.ask(set(far).repeat(ROUNDS) + set(last), ROUNDS + 1));
   });
 });

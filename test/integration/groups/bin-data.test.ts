@@ -452,7 +452,7 @@ describe('a bin that is not owned', () => {
     expect([size, keys, any, inSlot]).toEqual([1, [here], here, 0]);
     expect(info).toMatch(/^# Keyspace\r\ndb0:keys=1,expires=0[^\r]*\r\n$/);
     expect(await source.call(['SCAN', BIN % 4, 'COUNT', 4000])).toEqual([expect.any(String), []]);
-    await source.call(['SAVE']);
+    await source.pipeline([['CLIENT', 'SETNAME', 'cluster-client'], ['SAVE']]);
     const { dir, dbfilename, snapshotDirname } = source.parts.config.current;
     const file = readFileSync(join(dir, dbfilename), 'latin1');
     expect([file.includes(here), file.includes('hidden')]).toEqual([true, false]);

@@ -136,8 +136,12 @@ it('takes JSON.MSET and JSON.MGET apart by group', async () => {
 });
 
 it('after snapshots', async () => {
-  for (const node of nodes)
-    expect([await node.call('RAFT', 'SNAPSHOT'), await node.call('SAVE')]).toEqual(['OK', 'OK']);
+  for (const node of nodes) {
+    const client = await node.open();
+    for (const words of [['CLIENT', 'SETNAME', 'cluster-client'], ['RAFT', 'SNAPSHOT'], ['SAVE']])
+      expect(await client.call(...words)).toBe('OK');
+    client.close();
+  }
   await expectFamilies();
 });
 

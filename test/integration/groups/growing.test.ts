@@ -93,7 +93,9 @@ it('a group that answers is not forgotten, but one without a disk is', async () 
 });
 
 it('a node restarts without flags, and ignores a saved file', async () => {
-  await ask(a, 'SAVE');
+  const client = await a.open();
+  await client.call('CLIENT', 'SETNAME', 'cluster-client');
+  expect(await client.call('SAVE').finally(() => client.close())).toBe('OK');
   await ask(a, 'SET', 'after', 'the file');
   await a.kill();
   all.configure(a, {});

@@ -38,7 +38,7 @@ async function expectAllKeys(node: ClusterNode): Promise<void> {
 /** Resolves to the list to which the keys of the node's `set` events are added. */
 async function subscribeToSets(node: ClusterNode): Promise<string[]> {
   const events: string[] = [];
-  const client = new Redis(node.ports.client, '127.0.0.1');
+  const client = new Redis(node.ports.client, '127.0.0.1', { connectionName: NAME });
   onTestFinished(() => client.disconnect());
   await client.on('message', (_, key) => events.push(key)).subscribe('__keyevent@0__:set');
   return events;

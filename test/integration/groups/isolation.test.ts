@@ -2,6 +2,7 @@
  * What waits for a slot lock, and what ends one. The test takes locks itself, as another node would, so that they last for
  * as long as it needs. test/fuzz/split has real holders.
  */
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
@@ -105,6 +106,7 @@ it('holds back every kind of write to the slot, from any node, and no other', as
     pipe(node, ['EVAL', script, 2, KEY, FAR]),
     overMemcached(node, `append ${KEY} 0 0 1\r\n+\r\n`),
     pipe(node, ['MSET', `${KEY}:m`, 1, `${FAR}:m`, 1]),
+    pipe(node, ['COPY', FAR, `${KEY}:copy`]),
     pipe(node, ['DEL', ...Array.from({ length: 3000 }, (_, i) => `${KEY}:${i}`)]),
     pipe(node, ['SET', `${KEY}:long`, Buffer.alloc(2 ** 21)]),
     fetch(`http://127.0.0.1:${node.ports.http}/v1/keys/${encodeURIComponent(KEY)}:http`, { method: 'PUT', body: '1' }),
@@ -260,8 +262,6 @@ it('takes all locks of a transaction before a script that has used no key publis
 });
 
 it('keeps a transaction isolated while others, which wait for its locks, want all script threads', async () => {
-  const unisolated = () => infoField(far, 'cluster', 'cluster_cross_slot_unisolated');
-  const before = await unisolated();
   const script = ['EVAL', "redis.call('INCR', KEYS[2]) return redis.call('INCR', KEYS[1])", 2, KEY, FAR];
   const holder = await holding(KEY);
   const writesFirst = Array.from({ length: 2 }, () => pipe(far, ...transaction(['INCR', KEY], script)));
@@ -271,7 +271,6 @@ it('keeps a transaction isolated while others, which wait for its locks, want al
   unlock(holder);
   const replies = (await Promise.all([...writesFirst, ...scriptFirst])) as [number, number][];
   expect(replies.sort(([a], [b]) => a - b)).toEqual(replies.map((_, i) => [2 * i + 1, 2 * i + 2]));
-  expect(await unisolated()).toBe(before);
 });
 
 it("applies a user's rules to a script within a split transaction", async () => {
@@ -291,27 +290,56 @@ it("returns a command's and a script's own errors as one server does", async () 
   expect(await pipe(far, ...commands)).toEqual([1, '-BUSY job', '-BUSY job', '-BUSY job', 1]);
 });
 
-it.each(["redis.call('EXISTS', KEYS[1]) == 1", "not redis.call('SET', KEYS[1], 'new', 'NX')"])(
-  'lets a key expire before a script finds that %s',
-  async (exists) => {
-    // This script's transaction sets the key just before. However late the script comes, it must not find it.
-    const script = ['EVAL', `redis.call('GET', KEYS[2]) return ${exists} and 1 or 0`, 2, KEY, FAR];
-    for (let round = 0; round < 10; round++)
-      expect(await pipe(owner, ...transaction(['SET', KEY, 1, 'PX', 45], script))).toEqual(['OK', 0]);
-  },
-);
+/** These round trips outlast the following keys. */
+const DAWDLE = "for i = 1, 300 do redis.call('EXISTS', KEYS[2]) end";
 
-it('lets a script wait for only a few keys to expire', async () => {
-  const script = `redis.call('INCR', KEYS[2])
-    for i = 1, 20 do
-      redis.call('MSETEX', 1, KEYS[1] .. i, 'brief', 'PX', 45)
-      redis.call('STRLEN', KEYS[1] .. i)
-    end`;
-  await ask(owner, 'CONFIG', 'RESETSTAT');
-  expect(await pipe(owner, ['EVAL', script, 2, KEY, FAR])).toBeNull();
-  // Each wait repeats the read.
-  const reads = /calls=(\d+)/.exec(String(await infoField(owner, 'commandstats', 'cmdstat_strlen')))?.[1];
-  expect(Number(reads)).toBeLessThan(30);
+it.each([
+  ["redis.call('INCR', KEYS[1])", 8],
+  ["redis.call('MGET', KEYS[2], KEYS[1])[2]", '7'],
+  ["redis.call('PTTL', KEYS[1]) > 0", 1],
+  ["redis.call('COPY', KEYS[1], KEYS[2], 'REPLACE')", 1],
+])('keeps a key from expiring before %s, and no longer', async (call, reply) => {
+  const script = `redis.call('SET', KEYS[1], 7, 'PX', 10) ${DAWDLE} return ${call}`;
+  for (const node of [owner, far]) {
+    expect(await pipe(node, ['EVAL', script, 2, KEY, FAR])).toEqual(reply);
+    expect(await ask(owner, 'PTTL', KEY)).toBeLessThanOrEqual(10);
+    expect(await ask(owner, 'PTTL', KEY)).not.toBe(-1);
+  }
+});
+
+it('leaves the expiry that a key had, or that a step has given it', async () => {
+  const script = `redis.call('PEXPIRE', KEYS[1], 1900) local at = redis.call('PEXPIRETIME', KEYS[1])
+    redis.call('INCR', KEYS[1]) redis.call('SET', KEYS[2], 1, 'PX', 50) redis.call('PERSIST', KEYS[2]) return at`;
+  await ask(owner, 'SET', KEY, '1');
+  const at = await pipe(far, ['EVAL', script, 2, KEY, FAR]);
+  // A slow machine finds the key gone.
+  expect([at, -2]).toContain(await ask(owner, 'PEXPIRETIME', KEY));
+  expect(await ask(owner, 'PTTL', FAR)).toBe(-1);
+});
+
+it('shows a script that only reads the same key twice, or not at all', async () => {
+  const script = `local first = redis.call('EXISTS', KEYS[1], KEYS[2]) ${DAWDLE} return first - redis.call('EXISTS', KEYS[1])`;
+  for (const command of ['EVAL', 'EVAL_RO'])
+    expect(await pipe(far, ['SET', KEY, 1, 'PX', 20], [command, script, 2, KEY, FAR])).toBe(0);
+});
+
+it('evicts no key of a locked slot', async () => {
+  const options = { ...OPTIONS, 'cluster-tick': 500, maxmemory: '8mb', 'maxmemory-policy': 'allkeys-lru' };
+  const pair = await Groups.start(2, { options });
+  onTestFinished(() => pair.end());
+  const first = await pair.leader(0);
+  const fill = async (client: RawClient, name: string, count: number) => {
+    for (let i = 0; i < count; i++) expect(await client.call('SET', `${name}:${i}`, randomBytes(50_000))).toBe('OK');
+  };
+  const [holder, writer] = [await holding(KEY, {}, first), await open(first)];
+  await fill(holder, KEY, 10);
+  for (let round = 0; round < 20; round++) {
+    await fill(writer, `${OTHER}:${round}`, 20);
+    await holder.call('PING');
+  }
+  const exist = (name: string) => ['EXISTS', ...Array.from({ length: 10 }, (_, i) => `${name}:${i}`)];
+  expect(await holder.call(...exist(KEY))).toBe(10);
+  expect(Number(await infoField(first, 'stats', 'evicted_keys'))).toBeGreaterThan(100);
 });
 
 it('lets a script that it has trusted take turns, once that has needed a key after a write', async () => {
@@ -335,43 +363,57 @@ it('lets a script that it has trusted take turns, once that has needed a key aft
   expect(await next).toBe(2);
 });
 
-it('counts what it cannot isolate, and names each cause once', async () => {
-  const count = async () => Number(await infoField(far, 'cluster', 'cluster_cross_slot_unisolated'));
-  const before = await count();
-  const loop = "for i = 1, ARGV[1] do redis.call('INCR', KEYS[1 + i % 2]) end";
-  await pipe(far, ['EVAL', loop, 2, KEY, FAR, 1000]);
-  await pipe(far, ...transaction(...[1, 2, 3, 4, 5].map((i) => ['SET', `key:${i}`, i, 'NX'])));
-  expect(await count()).toBe(before);
-  for (let i = 0; i < 2; i++) {
-    await pipe(far, ['EVAL', loop, 2, KEY, FAR, 1001]);
-    await pipe(far, ['EVAL', "redis.call('INCR', KEYS[1]) return redis.call('KEYS', '*')", 1, KEY]);
-    await pipe(far, ...transaction(...[1, 2, 3, 4, 5].map((j) => ['SET', `key:${j}`, j, 'EX', 100])));
-  }
-  expect(await count()).toBe(before + 6);
-  expect(await ask(far, 'MGET', KEY, FAR)).toEqual(['1502', '1502']);
-  await ask(far, 'DEBUG', 'LOG', 'all have run');
-  await waitFor(() => far.output.includes('all have run'));
-  expect(far.output.match(/is not isolated, because/g)).toHaveLength(3);
+it.each(
+  [
+    [['EVAL', "return #redis.call('KEYS', '*')", 0]],
+    [['EVAL', "return redis.call('FLUSHALL')", 0]],
+    transaction(['DBSIZE']),
+    transaction(['CACHE.INVALIDATE', 'tag'], ['INCR', FAR]),
+    transaction(...[1, 2, 3, 4, 5].map((i) => ['SET', `${i % 2 ? KEY : FAR}:${i}`, i])),
+    [['EXISTS', FAR, KEY]],
+    [['WATCH', FAR], ...transaction(['INCR', FAR], ['INCR', KEY])],
+  ].map((requests) => [requests]),
+)('lets %j wait for a holder', async (requests) => {
+  const holder = await holding(KEY);
+  const pending = pipe(far, ...requests);
+  await expectWaiting(holder, [pending]);
+  unlock(holder);
+  expect(String(await pending)).not.toMatch(/^-|^null/);
 });
 
-it('with cluster-cross-slot-strict, gives an error to what it cannot isolate, and locks a batch', async () => {
-  const count = async () => Number(await infoField(far, 'cluster', 'cluster_cross_slot_unisolated'));
-  const before = await count();
-  await ask(far, 'CONFIG', 'SET', 'cluster-cross-slot-strict', 'yes');
-  onTestFinished(async () => void (await ask(far, 'CONFIG', 'SET', 'cluster-cross-slot-strict', 'no')));
-  const scan = ['EVAL', "redis.pcall('KEYS', '*') redis.call('INCR', KEYS[1])", 1, KEY];
-  for (const requests of [[scan], transaction(scan, ['INCR', FAR]), transaction(['INCR', FAR], ['DBSIZE'])])
-    expect(await pipe(far, ...requests)).toMatch(/^-CROSSSLOT .* all keys.*'cluster-cross-slot-strict'/);
-  expect(await ask(far, 'EXISTS', KEY, FAR)).toBe(0);
-  const loop = "for i = 1, 1002 do redis.pcall('INCR', KEYS[1 + i % 2]) end";
-  expect(await pipe(far, ['EVAL', loop, 2, KEY, FAR])).toMatch(/^-UNKNOWNOUTCOME .* over 1000 steps/);
-  expect(await ask(far, 'MGET', KEY, FAR)).toEqual(['500', '500']);
-  const batch = transaction(...[1, 2, 3, 4, 5].map((i) => ['SET', `key:${i}`, i]));
-  expect(await pipe(far, ...batch)).toEqual(Array(5).fill('OK'));
-  expect(await count()).toBe(before);
+it('keeps the locks of a script with any number of steps', async () => {
+  const script = "for i = 1, 1500 do redis.call('INCR', KEYS[1 + i % 2]) end";
+  let isOver = false;
+  const reply = pipe(far, ['EVAL', script, 2, KEY, FAR]).finally(() => (isOver = true));
+  while (!isOver) expect([null, '750']).toContain(await ask(owner, 'GET', KEY));
+  expect(await reply).toBeNull();
 });
 
-it('ends the locks of a frozen holder and of a long script, and no later step of the first runs', {
+it('repeats an MGET under locks only if a holder has had its slots meanwhile', async () => {
+  const [client, holder] = [await open(far), await holding(KEY)];
+  await holder.call('SET', KEY, 'half');
+  // The second MGET and the SET must not overtake the repetition.
+  const requests = [
+    ['MGET', FAR, KEY],
+    ['MGET', FAR, OTHER],
+    ['SET', FAR, 'later'],
+    ['GET', FAR],
+  ];
+  client.send(Buffer.concat(requests.map((words) => request(...words))));
+  const replies = client.replies(requests.length);
+  await expectWaiting(holder, [replies]);
+  await holder.call('SET', KEY, 'whole');
+  unlock(holder);
+  expect((await replies).map(plain)).toEqual([[null, 'whole'], [null, null], 'OK', 'later']);
+  const splits = () => infoField(far, 'cluster', 'cluster_cross_slot_splits');
+  await waitFor(async () => {
+    const before = await splits();
+    for (let i = 0; i < 5; i++) expect(await client.call('MGET', FAR, KEY)).toEqual(['later', 'whole']);
+    return (await splits()) === before;
+  });
+});
+
+it('ends the locks of a frozen holder, and no later step of it runs. A long script keeps them', {
   timeout: 180_000,
 }, async () => {
   const pair = await Groups.start(2, { options: { ...OPTIONS, 'cluster-write-timeout': 60_000, 'cluster-tick': 100 } });
@@ -399,23 +441,12 @@ it('ends the locks of a frozen holder and of a long script, and no later step of
   expect(await ask(first, 'GET', KEY)).toBe('meanwhile');
 
   await pair.settle();
-  const endless =
-    "redis.call('SET', KEYS[1], 'long') while redis.call('GET', KEYS[2]) ~= 'end' do for i = 1, 1e7 do end end";
-  const long = pipe(second, ['EVAL', endless, 2, KEY, FAR]);
-  await waitFor(async () => (await ask(first, 'GET', KEY)) === 'long');
-  await ask(first, 'SET', FAR, 'end');
-  expect(await long).toBeNull();
-  const unisolated = () => infoField(second, 'cluster', 'cluster_cross_slot_unisolated');
-  expect(await unisolated()).toBe('1');
-
-  // These scripts take no further step that could end their locks.
   await ask(second, 'CONFIG', 'SET', 'busy-reply-threshold', 1);
-  for (const [i, body] of ['', "redis.call('PING')"].entries()) {
-    const source = `redis.call('MGET', KEYS[1], KEYS[2]) while true do ${body} end`;
-    const spinning = pipe(second, ['EVAL', source, 2, KEY, FAR]);
-    await waitFor(async () => (await unisolated()) === `${2 + i}`);
-    expect(await ask(first, 'SET', KEY, 'free')).toBe('OK');
-    expect(await ask(second, 'SCRIPT', 'KILL')).toBe('OK');
-    expect(await spinning).toMatch(/killed/i);
-  }
+  const spinning = pipe(second, ['EVAL', "redis.call('SET', KEYS[1], 'long') while true do end", 2, KEY, FAR]);
+  while (!String(plain(await watcher.reply())).includes('"long"'));
+  const waiter = pipe(first, ['SET', KEY, 'free']);
+  // A silent holder would have lost its locks after 2.5 s.
+  expect(await Promise.race([waiter, sleep(4000).then(() => 'waits')])).toBe('waits');
+  expect(await ask(second, 'SCRIPT', 'KILL')).toBe('OK');
+  expect([await spinning, await waiter]).toEqual([expect.stringMatching(/killed/i), 'OK']);
 });

@@ -1,7 +1,7 @@
 /** What `cluster-cross-slot` does beyond giving one server's replies, which test/fuzz/split checks. */
 import { createHash } from 'node:crypto';
-import { once } from 'node:events';
 import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { infoField } from '../../support/diskless.js';
@@ -44,52 +44,65 @@ async function pipe(client: RawClient, requests: Word[][]): Promise<unknown> {
   return plain((await client.replies(requests.length)).at(-1));
 }
 
-it('with refuse, names the option once for each kind, and counts only plain clients', async () => {
+it('with refuse, names the option, and counts only plain clients', async () => {
   await setMode('refuse');
   const [client, aware] = [await open(), await open()];
   await aware.call('READWRITE');
   for (const one of [aware, client, client]) {
     expect(await pipe(one, transaction(['INCR', NEAR], ['INCR', ALSO_NEAR]))).toMatch(/^-CROSSSLOT/);
-    expect(await one.call('EVAL', "return redis.call('KEYS', '*')", 0)).toEqual([]);
+    expect(await one.call('RENAME', NEAR, ALSO_NEAR)).toMatch(/^-CROSSSLOT/);
   }
-  expect([await counter('cross_slot_refusals'), await counter('partial_scripts')]).toEqual([2, 2]);
-  await waitFor(() => asked.output.includes('only one group'));
-  expect(asked.output.match(/cluster-cross-slot split/g)).toHaveLength(2);
+  expect(await counter('cross_slot_refusals')).toBe(4);
+  await waitFor(() => asked.output.includes('cluster-cross-slot split'));
+  const script = ['EVAL', "redis.call('INCR', KEYS[1]) return redis.pcall('KEYS', '*')", 1];
+  for (const key of [NEAR, FAR])
+    expect(await client.call(...script, key)).toMatch(/^-CROSSSLOT .*cluster-cross-slot split/);
+  expect(await aware.call(...script, NEAR)).toEqual([NEAR]);
+  expect(await client.call('MGET', NEAR, FAR)).toEqual(['1', null]);
 });
 
-it('warns a plain client once of each command that covers only one group, and no cluster client', async () => {
-  const warnings = async (marker: string): Promise<string[]> => {
-    await ask(asked, 'DEBUG', 'LOG', marker);
-    await waitFor(() => asked.output.includes(marker));
-    return asked.output.match(/[A-Z][A-Z ]+(?= covers only this node's group)/g) ?? [];
-  };
-  const runAll = async (...first: Word[]): Promise<void> => {
-    const client = await open();
-    await client.call(...first);
-    for (const mode of [['ON'], ['OFF'], ['ON', 'BCAST'], ['OFF']])
-      expect(await client.call('CLIENT', 'TRACKING', ...mode)).toBe('OK');
-    expect(await client.call('SAVE')).toBe('OK');
-    expect(await client.call('BGSAVE')).toMatch(/started/);
-    await waitFor(async () => Number(await infoField(asked, 'persistence', 'rdb_bgsave_in_progress')) === 0);
-    // The server closes the connection after the file.
-    const socket = connect(asked.ports.client, '127.0.0.1').resume();
-    socket.write(Buffer.concat([request(...first), request('SYNC')]));
-    await once(socket, 'close');
-  };
-  await runAll('READWRITE');
-  expect(await warnings('after the cluster client')).toEqual([]);
-  for (let i = 0; i < 2; i++) await runAll('PING');
-  expect(await warnings('after the plain client')).toEqual(['CLIENT TRACKING BCAST', 'SAVE', 'BGSAVE', 'SYNC']);
+it.each(['split', 'refuse'])('with %s, refuses a plain client what would cover only one group', async (mode) => {
+  await setMode(mode);
+  const [client, aware] = [await open(), await open()];
+  await aware.call('CLIENT', 'SETNAME', 'cluster-client');
+  for (const words of [['SAVE'], ['BGSAVE'], ['SYNC'], ['CLIENT', 'TRACKING', 'ON', 'BCAST']])
+    expect(await client.call(...words)).toMatch(/^-ERR .* would cover only this node's group.*'cluster-client'/);
+  expect([await aware.call('SAVE'), await aware.call('CLIENT', 'TRACKING', 'ON', 'BCAST')]).toEqual(['OK', 'OK']);
+  const socket = connect(asked.ports.memcached, '127.0.0.1');
+  socket.write('lru_crawler metadump all\r\n');
+  expect(await text(socket)).toMatch(/^SERVER_ERROR metadump would list only/);
 });
 
-it('refuses what would not mean the same when split, and changes nothing', async () => {
+it('closes a plain client that tracks with BCAST when the first keys leave its group', {
+  timeout: 120_000,
+}, async () => {
+  const growing = await Groups.start(2, { isUnspread: true });
+  onTestFinished(() => growing.end());
+  const client = await (await growing.leader(0)).open();
+  expect(await client.call('CLIENT', 'TRACKING', 'ON', 'BCAST')).toBe('OK');
+  await growing.move(0, 1, [1]);
+  await client.closed();
+});
+
+it('lets a push follow the earlier writes of its connection in other groups', async () => {
+  onTestFinished(async () => void (await ask(owner, 'CLIENT', 'UNPAUSE')));
+  await ask(owner, 'CLIENT', 'PAUSE', '600000', 'WRITE');
+  const pushes = [
+    ['RPUSH', `${NEAR}:list`, 'id'],
+    ['ZADD', `${NEAR}:zset`, 1, 'id'],
+    ['XADD', `${NEAR}:stream`, '1-1', 'id', 1],
+  ];
+  const replies = pushes.map(async (push) => pipe(await open(), [['INCR', FAR], ['INCR', ALSO_NEAR], push]));
+  await waitFor(async () => (await ask(asked, 'GET', ALSO_NEAR)) === '3');
+  expect(await ask(asked, 'EXISTS', ...pushes.map(([, key]) => key as string))).toBe(0);
+  await ask(owner, 'CLIENT', 'UNPAUSE');
+  expect(await Promise.all(replies)).toEqual([1, 1, '1-1']);
+});
+
+it('splits nothing for a cluster client', async () => {
   for (const requests of [
-    [['WATCH', NEAR, FAR]],
-    [['RENAME', NEAR, FAR]],
-    [['WATCH', FAR], ...transaction(['INCR', FAR], ['INCR', NEAR])],
-    ...[NEAR, FAR].map((key) => [['WATCH', key], ...transaction(['INCR', key], ['EVAL', INCR_ALL, 1, key, ALSO_NEAR])]),
-    transaction(['INCR', FAR], ['RENAME', NEAR, FAR]),
-    [['EVAL', "return redis.pcall('RENAME', ARGV[1], ARGV[2])", 0, NEAR, FAR]],
+    [['READWRITE'], ['WATCH', NEAR, ALSO_NEAR]],
+    [['READWRITE'], ['RENAME', NEAR, ALSO_NEAR]],
     [['READWRITE'], ...transaction(['INCR', NEAR], ['INCR', ALSO_NEAR])],
   ])
     expect(await pipe(await open(), requests), `${requests}`).toMatch(/^-(CROSSSLOT|EXECABORT)/);
@@ -108,16 +121,6 @@ it.each([NEAR, FAR])('does not split a script whose undeclared keys are all in t
   ]);
   expect(await client.call('EVAL', "return #redis.call('KEYS', '*')", 0)).toBe(2);
   expect(await counter('cross_slot_splits')).toBe(before);
-});
-
-it('lets no command take effect before the one in front of it, also without locks', async () => {
-  onTestFinished(async () => void (await ask(owner, 'CLIENT', 'UNPAUSE')));
-  await ask(owner, 'CLIENT', 'PAUSE', '600000', 'WRITE');
-  const reply = pipe(await open(), transaction(['DBSIZE'], ['SET', NEAR, 1], ['SET', FAR, 1], ['SET', ALSO_NEAR, 1]));
-  await waitFor(async () => (await ask(asked, 'GET', NEAR)) === '1');
-  expect(await ask(asked, 'GET', ALSO_NEAR)).toBeNull();
-  await ask(owner, 'CLIENT', 'UNPAUSE');
-  expect(await reply).toEqual([0, 'OK', 'OK', 'OK']);
 });
 
 it('with refuse, holds a writing transaction behind earlier plain commands, but not behind transactions', async () => {
@@ -206,15 +209,18 @@ it('refuses for lack of memory only what is for the full group', async () => {
   expect(await pipe(client, transaction(['INCR', FAR], ['INCR', ALSO_NEAR]))).toMatch(PART_WAY);
 });
 
-it('serves others beside an endless split script, until SCRIPT KILL ends it', async () => {
+it('serves other slots beside an endless split script, until SCRIPT KILL ends it', async () => {
   await ask(asked, 'CONFIG', 'SET', 'busy-reply-threshold', '1');
   onTestFinished(async () => void (await ask(asked, 'CONFIG', 'SET', 'busy-reply-threshold', '5000')));
   const endless = "redis.call('INCR', KEYS[2]) while true do end";
+  const watcher = await owner.open();
+  onTestFinished(() => watcher.close());
+  await watcher.call('MONITOR');
   const reply = (await open()).call('EVAL', endless, 2, NEAR, FAR);
-  await waitFor(async () => (await ask(asked, 'GET', FAR)) === '1');
+  while (!/incr/i.test(String(plain(await watcher.reply()))));
   await waitFor(() => asked.output.includes(`may end it name=${createHash('sha1').update(endless).digest('hex')}`));
   expect(await ask(asked, 'PING')).toBe('PONG');
-  expect(await (await open()).call('EVAL', INCR_ALL, 0, NEAR, FAR)).toBe('done');
+  expect(await (await open()).call('MSET', ALSO_NEAR, 1, tagIn(3), 1)).toBe('OK');
   await ask(asked, 'SCRIPT', 'KILL');
   expect(await reply).toMatch(PART_WAY);
 });

@@ -1574,7 +1574,7 @@ async function options() {
   const socket = { path: join(dir, 's') };
   same([(await stat(socket.path)).mode & 0o777, textOf(join(dir, 'server.pid')).trim()], [0o770, String(served.child.pid)]);
   const [c, cache, queue] = await Promise.all([0, 1, 2].map((database) => plainClient(undefined, { socket, database })));
-  const shown = 'database-maxmemory-policy disk-cache-timeout shutdown-delay cluster-keyspace-events cluster-cross-slot-strict maxmemory-compression log-replay-time';
+  const shown = 'database-maxmemory-policy disk-cache-timeout shutdown-delay maxmemory-compression log-replay-time';
   await is(configOf(c, shown), pick(flags, shown));
   await replies(c, 'LOLWUT => -ERR unknown command');
 
@@ -1884,7 +1884,7 @@ async function splitting([a, b, c]) {
     DBSIZE => 20
     SET {user:1}:name Ada
     RENAME {user:1}:name {user:1}:old => "OK"`);
-  await replies(c, `CONFIG SET cluster-cross-slot-strict yes\nEVAL «${SET_ALL}» 3 a b c v => 3`);
+  await replies(c, `EVAL «${SET_ALL}» 3 a b c v => 3`);
   ok((await infoOf(a, 'cluster')).cluster_cross_slot_splits > 0 && metric(await metricsOf(a), 'cluster_cross_slot_splits_total') > 0);
   await replies(c, `CONFIG SET cluster-cross-slot refuse\nEVAL «${SET_ALL}» 3 a b c w => -CROSSSLOT\nMGET a b c => ["v","v","v"]\nFLUSHALL\nDBSIZE => 0`);
 }
@@ -1892,7 +1892,7 @@ async function splitting([a, b, c]) {
 /** Such a cluster may forget keys if the machine stalls for a whole lease, which here is 6 s. */
 async function cacheCluster() {
   const [ports, dir] = [await portsFor(3, 'port clusterPort httpPort memcachedPort'), newDir()];
-  const options = '--maxmemory 64mb --shards 1 --cluster-tick 200 --cluster-write-timeout 60000 --shutdown-timeout 100 --notify-keyspace-events Ex --cluster-keyspace-events all';
+  const options = '--maxmemory 64mb --shards 1 --cluster-tick 200 --cluster-write-timeout 60000 --shutdown-timeout 100 --notify-keyspace-events Ex';
   const start = (i) => started(`cache --join ${listOf(ports)} --node-id ${'abc'[i]} --dir ${dir} ${options}`, ports[i]);
   const nodes = await Promise.all(range(3, start));
   const [a, b, c] = nodes;
@@ -2115,7 +2115,7 @@ function names() {
       join= replace-after=300 cluster-port=0 cluster-name=ringshard node-id= peers= cluster-join=no write-quorum=0 max-feature-level=0 cluster-tick=50
       cluster-write-timeout=5000 cluster-allow-reads-when-down=no cluster-pending-max=67108864 cluster-read-leases=yes replica-max-staleness=1000
       snapshot-send-rate=16777216 cluster-balance=yes move-rate=67108864 cluster-compare-interval=3600 cluster-redirect=auto cluster-cross-slot=refuse
-      cluster-cross-slot-strict=no cluster-keyspace-events=group cluster-miss-when-down=no cluster-announce-ip= cluster-announce-port=0 cluster-announce-tls-port=0
+      cluster-miss-when-down=no cluster-announce-ip= cluster-announce-port=0 cluster-announce-tls-port=0
       cluster-announce-hostname= cluster-announce-role=actual cluster-topology=shown availability-zone=east cluster-preferred-endpoint-type=ip leaderless-database=15
       leaderless-maxmemory=268435456 leaderless-dirname=leaderlessdir shards=2 databases=16 dispatch=auto hash-seed=0123456789abcdef0123456789abcdef restart-limit=10
       proto-max-bulk-len=536870912 proto-max-args=2147483647 client-query-buffer-limit=1073741824 client-query-buffer-total=64mb tracking-table-max-keys=1000000

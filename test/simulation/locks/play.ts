@@ -200,11 +200,7 @@ class Play {
         ...{ periodMs: PERIOD_MS, timeoutMs: TIMEOUT_MS, now: () => timeline.now, setTimer: machine.setTimer },
         ownerOf: (lock) => (this.#owners[lock === ESCALATION_LOCK ? 0 : lock] as Group).id,
         open: (id) => new Channel(machine, (this.#groups.find((group) => group.id === id) as Group).leader),
-        onUnisolated: (reason) => {
-          // As with `cluster-cross-slot-strict`. Its further steps would not be serializable.
-          if (reason === 'deadlock') throw new Failure('TRYAGAIN a deadlock');
-          throw new Error(`a short unit has given up its locks: ${reason}`);
-        },
+        beforeRelease: async () => {},
       },
       isReadOnly,
     );

@@ -46,6 +46,8 @@ const SPARE_BYTES = 512 * 1024;
 const SPARE_VICTIMS = 256;
 /** In place of a database: a round that takes victims from all that allow it. */
 const ANY_DATABASE = -1;
+/** A round whose victims are all locked waits this long. The next one asks for more, if more has been written. */
+const LOCKED_WAIT_MS = 20;
 /** While nobody evicts, evictable data may exceed a limit by 1/SLACK of it or SLACK_MIN per shard, whichever is more. */
 const SLACK = 4;
 const SLACK_MIN = 8 * 1024 ** 2;
@@ -58,6 +60,13 @@ const roundId = (shard: number, database: number): number => database * SHARDS_M
 /** How far admitted writes may take the data beyond `budget`. Writers wait from half of that on. */
 export function overshootOf(budget: number): number {
   return Math.max(budget / 16, logBufferBytes(budget));
+}
+
+/** The slot locks of a partitioned cluster (coordinator/partition/locks), under which no key is evicted. */
+export interface VictimLocks {
+  isLocked(database: number, key: Uint8Array): boolean;
+  /** Resolves when the key is free, or to undefined after `ms`. It stays free until the result is called. */
+  reserve(database: number, key: Uint8Array, ms: number): Promise<(() => void) | undefined>;
 }
 
 export interface EvictorOptions {
@@ -101,6 +110,10 @@ export class Evictor {
   #hadUnanswered = true;
   /** A dry run is in progress. Its writes may be rolled back, so they must not cause evictions or close the gate. */
   isPaused = false;
+  /** Set once this node has granted a slot lock. */
+  locks: VictimLocks | undefined;
+  /** The evictions that have been proposed, and not yet applied. */
+  readonly proposed = new Set<Promise<unknown>>();
   /** Number of eviction rounds, for tests and diagnostics. */
   rounds = 0;
 
@@ -319,11 +332,13 @@ export class Evictor {
     // Listing the victims has updated the shard's rank. They stay if other shards have much older ones.
     const isForBudget = from === ANY_DATABASE && neededBytes(port) <= capacityOf(port, config);
     if (isForBudget && !this.#donors().includes(port)) return true;
-    const byDatabase = new Map<number, Buffer[]>();
-    for (let i = 0; i < reply.length; i += 2) {
-      const database = reply[i] as number;
-      const keys = byDatabase.getOrInsert(database, []);
-      keys.push(reply[i + 1] as Buffer);
+    let byDatabase = this.#unlocked(reply);
+    if (byDatabase.size === 0) {
+      const end = await this.locks?.reserve(reply[0] as number, reply[1] as Buffer, LOCKED_WAIT_MS);
+      if (end === undefined) return true;
+      byDatabase = this.#unlocked(reply);
+      // The proposal below comes first.
+      queueMicrotask(end);
     }
     // CONFIG SET may have come in between.
     for (const database of byDatabase.keys())
@@ -332,15 +347,27 @@ export class Evictor {
     this.#victimBytes = bytes / (reply.length / 2);
     const onlyVolatile = (database: number) =>
       Buffer.from(policyOf(config.current, database).startsWith('volatile') ? '1' : '0');
-    const results = await Promise.all(
+    const applied = Promise.all(
       [...byDatabase].map(([database, keys]) =>
         internal.callThroughLog(shard, EVICT, [onlyVolatile(database), ...keys], { database }, (batch) =>
           lane.proposeOwn([{ shard, bytes: batch }], false),
         ),
       ),
     );
+    this.proposed.add(applied);
+    const results = await applied.finally(() => this.proposed.delete(applied));
     // An error means that the log refused. Any integer is success: with 0, the keys were already gone.
     return results.every(({ payload }) => payload[0] === 0x3a);
+  }
+
+  /** The keys by database. `victims` are pairs of a database and a key. */
+  #unlocked(victims: readonly unknown[]): Map<number, Buffer[]> {
+    const byDatabase = new Map<number, Buffer[]>();
+    for (let i = 0; i < victims.length; i += 2) {
+      const [database, key] = [victims[i] as number, victims[i + 1] as Buffer];
+      if (this.locks?.isLocked(database, key) !== true) byDatabase.getOrInsert(database, []).push(key);
+    }
+    return byDatabase;
   }
 }
 

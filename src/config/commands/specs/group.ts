@@ -16,6 +16,7 @@ function subcommand(name: string, arity: number, syntax: string, summary: string
 export const GROUP: CommandSpec = container('group', 'cluster', since, 'the groups of a partitioned cluster', [
   subcommand('accept', 5, 'source move:integer time:integer', 'Between nodes: takes over the bins of a move.'),
   subcommand('answered', 4, 'connection:integer exchange:integer', "Between nodes: tells whether a client's requests have been answered.", ADMIN),
+  subcommand('await', 3, 'milliseconds:integer', "Between nodes: waits for a write to this connection's watched key.", ADMIN),
   subcommand('cancel', 3, 'move:integer', "Cancels this group's outgoing move, unless it is being handed over."),
   subcommand('census', 4, 'topic question', "Between nodes: counts or lists this group's subscriptions.", ADMIN),
   {
@@ -44,6 +45,7 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
   subcommand('origin', 3, 'origin', 'Between nodes: compares the ages of their clusters.', ADMIN),
   subcommand('part', -4, 'database:integer command [argument...]', "Between nodes: runs this group's part of a command on all keys."),
   subcommand('publish', 3, 'messages', "Between nodes: publishes another group's messages in this one.", ADMIN),
+  subcommand('quiet', -4, 'milliseconds:integer name...', 'Between nodes: an MGET, unless a split unit has written its slots lately.', ADMIN),
   subcommand('refuse', 4, 'source move:integer', 'Between nodes: ends a move unless it was accepted.'),
   subcommand('roster', 3, 'report', 'Between nodes without disks: exchanges reports, leases and votes.', ADMIN),
   subcommand('search', -7, 'bins round digest command argument...', "Between nodes: runs this group's part of a search."),

@@ -5,6 +5,15 @@ import { hasOneKey, readsByPattern } from '../../../config/commands/leaderless.j
 import type { Command } from '../../../config/commands/table.js';
 import { replyOf } from '../../../coordinator/transactions/runner/convert/from-resp.js';
 import type { Argument, Reply } from '../../../coordinator/transactions/session/contract.js';
+import {
+  argumentOf,
+  countOf,
+  hasFailed,
+  named,
+  privateShard,
+  soleOwner,
+  textOf,
+} from '../../../coordinator/transactions/session/private-shard.js';
 import { routeOf } from '../../../coordinator/transactions/session/routes.js';
 import { Session } from '../../../coordinator/transactions/session/session.js';
 import { CLOCK_AHEAD } from '../../../engine/layout/control.js';
@@ -13,7 +22,6 @@ import { copyBytes } from '../../../shards/wasm/copy.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { Value } from '../../paxos/ports.js';
 import { LENGTH_MAX, USAGE_MAX } from './limits.js';
-import { argumentOf, countOf, hasFailed, named, privateShard, soleOwner, textOf } from './private-shard.js';
 import { bodyAt, expiryText, isDumped, isKnown, newValue } from './value.js';
 
 const [GET, SET, DEL, STRLEN] = [named('get'), named('set'), named('del'), named('strlen')];

@@ -1,5 +1,14 @@
 /** An acceptor's registers in memory: plain strings in a private shard. */
 
+import {
+  argumentOf,
+  countOf,
+  hasFailed,
+  named,
+  privateShard,
+  soleOwner,
+  textOf,
+} from '../../../coordinator/transactions/session/private-shard.js';
 import { Session } from '../../../coordinator/transactions/session/session.js';
 import { SHARD_MAX_PAGES } from '../../../engine/layout/budget.js';
 import { REQUESTS } from '../../../engine/layout/memory.js';
@@ -7,7 +16,6 @@ import { cursorAtHash, hashReached } from '../../../rings/messages/scan-cursor.j
 import { copyOf } from '../../../shards/wasm/copy.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { StoredPage } from '../../paxos/ports.js';
-import { argumentOf, countOf, hasFailed, named, privateShard, soleOwner, textOf } from './private-shard.js';
 
 const [GET, SET, DEL, SCAN, FLUSHDB] = [named('get'), named('set'), named('del'), named('scan'), named('flushdb')];
 const UNIT = { connection: 0, flags: 0, database: 0, protocol: 2, nowMs: 0 };

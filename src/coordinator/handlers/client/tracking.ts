@@ -92,12 +92,10 @@ function* tracking(context: CommandContext<Parts & Environment>): Steps<Answer> 
   // Tracking enabled after the client has closed would leak.
   if (client.connection.closed) return OK;
   const { prefixes, ...mode } = wanted;
-  if (mode.broadcast && missesOtherGroups(context)) {
-    server.log.warningOnce("CLIENT TRACKING BCAST covers only this node's group, so a client may keep old values", {
-      address: client.address,
-      action: "track without BCAST, or use a cluster client whose connections are named 'cluster-client'",
-    });
-  }
+  if (mode.broadcast && missesOtherGroups(context))
+    return new Failure(
+      "ERR BCAST would cover only this node's group: track without it, or use a cluster client whose connections are named 'cluster-client'",
+    );
   server.tracking.enable(client, mode, prefixes);
   server.redirects.apply(client);
   updateReadTracking(server, client);

@@ -39,9 +39,7 @@ function plainClientFields({ routing: { crossSlot }, misses, config }: Parts): F
   return {
     cluster_cross_slot: config.current.clusterCrossSlot,
     cluster_cross_slot_splits: crossSlot.splitUnits,
-    cluster_cross_slot_unisolated: crossSlot.unisolatedUnits,
     cluster_cross_slot_refusals: crossSlot.refusals,
-    cluster_partial_scripts: crossSlot.partialScripts,
     cluster_miss_when_down: config.current.clusterMissWhenDown ? 'yes' : 'no',
     cluster_down_misses: misses.count,
   };

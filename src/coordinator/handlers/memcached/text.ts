@@ -199,6 +199,11 @@ function dump(parts: MemcachedParts, connection: Connection, what: string): Answ
   if (clients.find(connection) === undefined) return clientError('a dump needs a connection over TCP');
   const refused = refusalText(parts, connection, LIST_KEYS);
   if (refused !== undefined) return clientError(refused);
+  if (parts.server.routing.isDivided) {
+    // Clients keep waiting for END even after an error line.
+    connection.endAfterReply();
+    return "SERVER_ERROR metadump would list only this node's group: use SCAN or 'ringshard export'";
+  }
   const notNow = gate.refusal(LIST_KEYS);
   return notNow === undefined ? metadump(parts, connection) : `SERVER_ERROR ${notNow}`;
 }

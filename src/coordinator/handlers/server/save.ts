@@ -13,20 +13,20 @@ type Parts = Environment & ClusterParts & PersistenceParts;
 const IN_PROGRESS = new Failure('ERR Background save already in progress');
 
 /** A client that takes the cluster for one server would take the file for a backup. */
-export function warnOfPartialFile(context: CommandContext<Environment & ClusterParts>): void {
-  if (!missesOtherGroups(context)) return;
-  const { server, client, command } = context;
-  server.log.warningOnce(`${command.name.toUpperCase()} covers only this node's group, not all keys of the cluster`, {
-    address: client.address,
-    action: "use 'ringshard backup' or 'ringshard export'",
-  });
+export function refusalOfPartialFile(context: CommandContext<Environment & ClusterParts>): Failure | undefined {
+  if (!missesOtherGroups(context)) return undefined;
+  return new Failure(
+    `ERR ${context.command.name.toUpperCase()} would cover only this node's group: use 'ringshard backup' or ` +
+      "'ringshard export' for all keys, or name the connection 'cluster-client' for this group's",
+  );
 }
 
 /** Replies once the file is in place. Unlike Redis, the server keeps serving other clients meanwhile. */
 async function save(context: CommandContext<Parts>): Promise<Answer> {
   const { server } = context;
+  const refusal = refusalOfPartialFile(context);
+  if (refusal !== undefined) return refusal;
   if (server.saves.isSaving) return IN_PROGRESS;
-  warnOfPartialFile(context);
   try {
     await server.saves.save();
     return OK;
@@ -39,8 +39,9 @@ async function save(context: CommandContext<Parts>): Promise<Answer> {
 function bgsave(context: CommandContext<Parts>): Answer {
   const { server, words, isQueued } = context;
   if (words.length > 1 || (words.length === 1 && words[0]?.toLowerCase() !== 'schedule')) return SYNTAX_ERROR;
+  const refusal = refusalOfPartialFile(context);
+  if (refusal !== undefined) return refusal;
   if (server.saves.isSaving) return IN_PROGRESS;
-  warnOfPartialFile(context);
   server.saves.save().catch(() => {});
   return new Status(`Background saving ${isQueued ? 'scheduled' : 'started'}`);
 }

@@ -16,7 +16,7 @@ import { SYNTAX_ERROR } from '../../request/arguments.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import type { FunctionParts } from '../../transactions/functions/libraries.js';
 import { writePayload } from '../../transactions/functions/payload.js';
-import { warnOfPartialFile } from './save.js';
+import { refusalOfPartialFile } from './save.js';
 
 type Parts = Environment & PersistenceParts & SchedulingParts & FunctionParts & ClusterParts;
 
@@ -85,7 +85,8 @@ async function sync(context: CommandContext<Parts>): Promise<Answer> {
   if ((isPartial || isReplica) && !wantsSnapshotOnly) return NO_REPLICAS;
   if (isDiskless(server.config.current) && !takesMarks && filter === undefined) return NEEDS_MARKS;
   // `ringshard backup` sends PSYNC, and does so to each group.
-  if (!isPartial && filter === undefined) warnOfPartialFile(context);
+  const refusal = isPartial || filter !== undefined ? undefined : refusalOfPartialFile(context);
+  if (refusal !== undefined) return refusal;
   const preamble = isPartial ? `+FULLRESYNC ${randomBytes(20).toString('hex')} 0\r\n` : '';
   const began = server.elapsed();
   try {

@@ -13,7 +13,7 @@ export const POLL_MS = 500;
 const HEAD_BYTES = 12;
 /** A reply ends with the event that reaches this size. */
 const REPLY_BYTES = 64 * 1024;
-/** With more than this waiting for a node, it misses further events. */
+/** With more than this waiting for a node, its link is closed, and so are its subscribers. */
 const BACKLOG_BYTES = 32 * 1024 ** 2;
 
 class Queue implements NoteReader {
@@ -85,7 +85,8 @@ export class EventQueues {
     const queue = new Queue(() => {
       if (hasWarned) return;
       hasWarned = true;
-      this.#log.warning("a node is too slow for this group's key events, and misses some", {
+      link.connection.socket.destroy();
+      this.#log.warning("a node is too slow for this group's key events, so its subscribers are closed", {
         address: link.address,
         action: "choose fewer events in 'notify-keyspace-events', or check that node's load and network",
       });

@@ -37,7 +37,8 @@ export interface LinkOptions extends CallOptions {
 export class Links {
   readonly #environment: Environment;
   readonly #map: () => ClusterMap | undefined;
-  readonly #isLost: (group: GroupId) => boolean;
+  /** Whether a cluster without disks has given the group up. */
+  readonly isLost: (group: GroupId) => boolean;
   /** By purpose and address. */
   readonly #links = new Map<string, Promise<Link>>();
   readonly liveness = new Liveness(monotonic, STALL_MS);
@@ -53,11 +54,10 @@ export class Links {
   #leaders: { readonly map?: ClusterMap | undefined; readonly groups: Map<string, GroupId> } = { groups: new Map() };
   #isClosed = false;
 
-  /** `isLost`: a cluster without disks has given the group up. */
   constructor(environment: Environment, map: () => ClusterMap | undefined, isLost: (group: GroupId) => boolean) {
     this.#environment = environment;
     this.#map = map;
-    this.#isLost = isLost;
+    this.isLost = isLost;
   }
 
   get times(): FailureTimes {
@@ -73,7 +73,7 @@ export class Links {
   /** A group's nodes in the order to try them: the leader first, unless it has just failed. */
   nodesOf(id: GroupId): GroupNode[] {
     const map = this.#map();
-    const group = map === undefined || this.#isLost(id) ? undefined : findGroup(map, id);
+    const group = map === undefined || this.isLost(id) ? undefined : findGroup(map, id);
     const { downMs } = this.times;
     const rank = (node: GroupNode): number =>
       Math.max(downMs - this.liveness.msSinceFailure(this.addressOf(node)), 0) - Number(node.name === group?.leader);
@@ -107,7 +107,7 @@ export class Links {
   /** Resolves when the writes on a link are in a log, or never will be. */
   awaitOutcomes(broken: BrokenLink): Promise<void> {
     const ports = {
-      ...{ config: () => this.#environment.config.current, liveness: this.liveness, isLost: this.#isLost },
+      ...{ config: () => this.#environment.config.current, liveness: this.liveness, isLost: this.isLost },
       map: () => (this.#isClosed ? undefined : this.#map()),
       addressOf: (node: GroupNode) => this.addressOf(node),
     };
@@ -154,7 +154,7 @@ export class Links {
       this.#leaders = { map, groups: new Map((map ? liveGroups(map) : []).flatMap(keysOf)) };
     }
     const group = this.#leaders.groups.get(addressKey(address));
-    return group !== undefined && !this.#isLost(group);
+    return group !== undefined && !this.isLost(group);
   }
 
   /** Called periodically. */

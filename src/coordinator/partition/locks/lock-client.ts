@@ -1,11 +1,10 @@
 /**
- * The locks of one split transaction or script, on its client's node (docs/internals/partitioning.md#isolation). This is
+ * The locks of one split command, transaction or script, on its client's node (docs/internals/partitioning.md#isolation). This is
  * two-phase locking: a slot is locked before the first step that uses it, and all are released after the last step.
  *
  * No deadlock lasts. Until the unit has written, it waits only briefly while it has locks, and then starts over. After that
- * it can only wait, which is safe if no other unit does the same: hence ESCALATION_LOCK. One that did not ask for that lock
- * goes on without any locks if it waits in vain, because an error would leave it half done in a healthy cluster. One that
- * could not get it fails, as a unit may during any outage.
+ * it can only wait, which is safe if no other unit does the same: hence ESCALATION_LOCK. One that lacks that lock fails
+ * if it waits in vain.
  *
  * Next: channel.ts, and lock-server.ts at each group's leader.
  */
@@ -15,13 +14,6 @@ import type { GroupId } from '../protocol/map.js';
 import { ESCALATION_LOCK, type LockId } from './lock-id.js';
 import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer } from './lock-protocol.js';
 
-/** A unit gives up its locks after this many steps, or when its scripts have computed for this many periods. */
-const STEPS_MAX = 1000;
-const COMPUTING_PERIODS_MAX = 4;
-/** It also does after this many periods in a row of commands that take no locks, which may be waiting for the unit's own. */
-const STALLED_PERIODS_MAX = 4;
-/** A unit with fewer steps keeps its locks however long they take, so that a short script stays isolated through an election. */
-const SLOW_STEPS_MIN = 32;
 /** How long a unit with locks first waits for further ones. It doubles with each attempt, up to a period. */
 const PATIENCE_MS = 15;
 /** The pause before a group is asked again whose leader or slots are changing. */
@@ -42,31 +34,12 @@ const NO_LEADER = new Failure("CLUSTERDOWN the key's group has no leader, or its
 /** A Failure is an error of the leader, or a broken channel. */
 export type LockOutcome = LockReply | Failure;
 
-/**
- * A unit never returns to an earlier phase.
- *
- * - early: it has changed nothing, so it may release its locks and start over.
- * - written: it must keep its locks to its end, and can only wait for further ones.
- * - unlocked: it has given up its locks, and its further steps are ordinary requests.
- */
-type Phase = 'early' | 'written' | 'unlocked';
-
 /** A connection to a group's leader. Its locks end when it closes. */
 export interface LockChannel {
   readonly isClosed: boolean;
   lock(call: Omit<LockCall, 'node'>): Promise<LockOutcome>;
   /** Releases its locks, and does not wait for that. */
   end(): void;
-}
-
-export type Unisolated = 'long' | 'deadlock' | 'all keys';
-
-/** What a unit's locks need to know of its scripts. The script executor keeps it up to date. */
-export interface ScriptProgress {
-  /** Set while a script runs. */
-  thread: { readonly isComputing: boolean } | undefined;
-  /** The script has begun a call since the unit's last step. */
-  hasCalled: boolean;
 }
 
 export interface LockClientPorts<Channel> {
@@ -77,8 +50,8 @@ export interface LockClientPorts<Channel> {
   readonly setTimer: SetTimer;
   readonly ownerOf: (lock: LockId) => GroupId;
   readonly open: (group: GroupId) => Channel;
-  /** Called when the unit has given up its locks. It may throw a Failure, which ends the unit. */
-  readonly onUnisolated: (reason: Unisolated) => void;
+  /** Called while a unit that must start over still has its locks. */
+  readonly beforeRelease: () => Promise<void>;
 }
 
 interface Open<Channel> {
@@ -97,24 +70,16 @@ export class LockClient<Channel extends LockChannel> {
   readonly wanted = new Set<LockId>();
   readonly #open = new Map<GroupId, Open<Channel>>();
   readonly #held = new Map<LockId, Open<Channel>>();
-  #phase: Phase = 'early';
-  /** A step may have written, with or without locks. */
+  /** A step may have written. The unit must now keep its locks to its end, and can only wait for further ones. */
   hasEffects = false;
-  /** It has needed a further lock in the phase `written`. */
+  /** It has needed a further lock since then. */
   hasLockedLate = false;
-  readonly script: ScriptProgress = { thread: undefined, hasCalled: false };
   #deadline: number | undefined;
-  #firstStepAt = 0;
   #attempts = 0;
   #failures = 0;
   #steps = 0;
-  #computingPeriods = 0;
-  #stalledPeriods = 0;
-  /** A step is running, or the locks are being given up. */
-  #running: Promise<unknown> | undefined;
+  #isInStep = false;
   #hasAdvanced = false;
-  /** It goes on without ESCALATION_LOCK, whose group is down. */
-  #hasSkippedEscalation = false;
   #stopRenewing: (() => void) | undefined;
 
   constructor(ports: LockClientPorts<Channel>, isShared: boolean) {
@@ -122,36 +87,26 @@ export class LockClient<Channel extends LockChannel> {
     this.#isShared = isShared;
   }
 
-  get isUnlocked(): boolean {
-    return this.#phase === 'unlocked';
-  }
-
   /**
-   * Locks the step's slots, and calls `send`, which must use the channel of each. Resolves to undefined without that if the
-   * unit is unlocked. Rejects with START_OVER, or with the error that ends the unit.
+   * Locks the step's slots, and calls `send`, which must use the channel of each. Rejects with START_OVER, or with the
+   * error that ends the unit.
    */
   step<T>(
     locks: readonly LockId[],
     writes: boolean,
     send: (channelOf: (lock: LockId) => Channel) => Promise<T>,
-  ): Promise<T | undefined> {
-    return this.#inTurn(async () => {
-      const { now, timeoutMs } = this.#ports;
-      debugAssert(this.#phase !== 'written' || this.#steps !== 0, 'a unit that has written does not start over');
-      // Requests that wait for its locks would soon time out.
-      const isSlow = this.#steps >= SLOW_STEPS_MIN && now() - this.#firstStepAt > timeoutMs / 2;
-      if (isSlow || this.#steps >= STEPS_MAX) await this.#unlock('long');
-      if (!this.isUnlocked) await this.#acquire(locks);
+  ): Promise<T> {
+    return this.#inStep(async () => {
+      debugAssert(!this.hasEffects || this.#steps !== 0, 'a unit that has written does not start over');
+      await this.#acquire(locks);
       if (this.#mayHaveExpired) await this.#confirm([...this.#open.values()]);
-      this.hasEffects ||= writes;
-      if (this.isUnlocked) return undefined;
       debugAssert(!(writes && this.#isShared) || locks.length === 0, 'no slot is written under a shared lock');
-      if (writes) this.#phase = 'written';
-      if (this.#steps++ === 0) this.#firstStepAt = now();
+      this.hasEffects ||= writes;
+      this.#steps++;
       return send((lock) => {
         const open = this.#held.get(lock);
         assert(open !== undefined, 'a slot is locked before a step uses it');
-        open.sentAt = now();
+        open.sentAt = this.#ports.now();
         open.isInDoubt = false;
         return open.channel;
       });
@@ -161,18 +116,23 @@ export class LockClient<Channel extends LockChannel> {
   /** Call if a step has failed. Throws START_OVER if that is because its channel has closed, and the unit may do so. */
   checkChannels(): void {
     const isBroken = [...this.#open.values()].some(({ channel }) => channel.isClosed);
-    if (isBroken && this.#phase === 'early' && ++this.#failures < FAILURES_MAX) throw this.#lost();
+    if (isBroken && !this.hasEffects && ++this.#failures < FAILURES_MAX) throw this.interrupt(LOST);
   }
 
-  /** For a step that cannot run under locks. Rejects like `step`. */
-  unlock(reason: Unisolated): Promise<void> {
-    return this.#inTurn(() => this.#unlock(reason));
+  /** Call when the unit has used its slots without their channels, which would have shown a lost lock. */
+  doubt(): void {
+    for (const open of this.#open.values()) open.isInDoubt = true;
+  }
+
+  /** START_OVER if the unit may still do that, and otherwise `error`. */
+  interrupt(error: Failure): Failure {
+    return this.hasEffects || this.#ports.now() > (this.#deadline as number) ? error : START_OVER;
   }
 
   /** Call after the last step. Rejects like `step` unless there was a moment at which the unit had all its locks. */
   async validate(): Promise<void> {
     const doubtful = [...this.#open.values()].filter(({ isInDoubt }) => isInDoubt);
-    if (doubtful.length !== 0 || this.#running !== undefined) await this.#inTurn(() => this.#confirm(doubtful));
+    if (doubtful.length !== 0) await this.#inStep(() => this.#confirm(doubtful));
   }
 
   /** Releases all locks. A unit that starts over calls this first. */
@@ -183,32 +143,17 @@ export class LockClient<Channel extends LockChannel> {
     this.#stopRenewing?.();
     this.#stopRenewing = undefined;
     this.#steps = 0;
-    this.#computingPeriods = 0;
-    this.#stalledPeriods = 0;
   }
 
-  async #inTurn<T>(run: () => Promise<T>): Promise<T> {
+  async #inStep<T>(run: () => Promise<T>): Promise<T> {
+    debugAssert(!this.#isInStep, 'a unit has one step at a time');
+    this.#isInStep = true;
     try {
-      // The timer may have begun to give up the locks.
-      if (this.#running !== undefined) await this.#running;
-      const running = run();
-      this.#running = running;
-      return await running;
+      return await run();
     } finally {
-      this.#running = undefined;
+      this.#isInStep = false;
       this.#hasAdvanced = true;
-      this.#stalledPeriods = 0;
-      this.script.hasCalled = false;
     }
-  }
-
-  /** A frozen unit must not go on without its locks, so it first proves that it still has them. */
-  async #unlock(reason: Unisolated): Promise<void> {
-    if (this.isUnlocked) return;
-    await this.#confirm([...this.#open.values()]);
-    this.release();
-    this.#phase = 'unlocked';
-    this.#ports.onUnisolated(reason);
   }
 
   get #mayHaveExpired(): boolean {
@@ -219,61 +164,35 @@ export class LockClient<Channel extends LockChannel> {
   }
 
   async #confirm(all: readonly Open<Channel>[]): Promise<void> {
-    if (this.isUnlocked) return;
     const holding = all.filter(({ hasLocks }) => hasLocks);
     const outcomes = await Promise.all(holding.map((open) => this.#call(open, [], 0)));
-    if (outcomes.some((outcome) => outcome !== 'granted')) throw this.#lost();
+    if (outcomes.some((outcome) => outcome !== 'granted')) throw this.interrupt(LOST);
     for (const open of holding) open.isInDoubt = false;
   }
 
-  #lost(): Failure {
-    return this.#phase !== 'early' || this.#ports.now() > (this.#deadline as number) ? LOST : START_OVER;
-  }
-
   #call(open: Open<Channel>, locks: readonly LockId[], waitMs: number): Promise<LockOutcome> {
-    debugAssert(!this.isUnlocked, 'an unlocked unit neither takes nor renews locks');
     open.sentAt = this.#ports.now();
     // A unit that has waited for long has lost its place in a queue, and gets one at the front.
-    const isUrgent = this.#phase === 'written' || open.sentAt > (this.#deadline as number);
+    const isUrgent = this.hasEffects || open.sentAt > (this.#deadline as number);
     return open.channel.lock({ locks, isShared: this.#isShared, isUrgent, waitMs });
   }
 
   /** Renews the locks unless a step is stuck, for which other clients must not wait. */
   readonly #renew = (): void => {
     this.#stopRenewing = this.#ports.setTimer(this.#ports.periodMs, this.#renew);
-    const isBetweenSteps = this.#running === undefined;
-    if (isBetweenSteps && this.#countPeriod()) {
-      // The next step, or `validate`, gets the outcome.
-      this.#running = this.#unlock('long');
-      this.#running.catch(() => {});
-    } else if ((isBetweenSteps || this.#hasAdvanced) && !this.#mayHaveExpired) {
+    if ((!this.#isInStep || this.#hasAdvanced) && !this.#mayHaveExpired)
       for (const open of this.#open.values()) if (open.hasLocks) void this.#call(open, [], 0);
-    }
     this.#hasAdvanced = false;
   };
-
-  /**
-   * Counts a period that has ended between two steps, and returns whether the locks must be given up. A script that is
-   * only passing between its thread and the acceptor is not counted: on a busy machine, that is most of its time.
-   */
-  #countPeriod(): boolean {
-    const { thread, hasCalled } = this.script;
-    if (thread?.isComputing === true) this.#computingPeriods++;
-    if (!this.#hasAdvanced && (thread === undefined || hasCalled)) this.#stalledPeriods++;
-    return this.#computingPeriods >= COMPUTING_PERIODS_MAX || this.#stalledPeriods >= STALLED_PERIODS_MAX;
-  }
 
   async #acquire(locks: readonly LockId[]): Promise<void> {
     for (const lock of locks) this.wanted.add(lock);
     debugAssert(this.#held.size <= this.wanted.size, 'a lock that is held stays wanted');
     if (this.wanted.size === this.#held.size) return;
     this.#deadline ??= this.#ports.now() + this.#ports.timeoutMs;
-    if (this.#steps !== 0) for (const open of this.#open.values()) open.isInDoubt = true;
-    const isLate = this.#phase === 'written';
-    const outcome = await (isLate ? this.#acquireLate() : this.#acquireEarly());
-    const mustStayIsolated = this.#held.has(ESCALATION_LOCK) || this.#hasSkippedEscalation;
-    if (outcome === 'busy' && isLate && !mustStayIsolated) await this.#unlock('deadlock');
-    else if (outcome !== 'granted') throw errorOf(outcome);
+    if (this.#steps !== 0) this.doubt();
+    const outcome = await (this.hasEffects ? this.#acquireLate() : this.#acquireEarly());
+    if (outcome !== 'granted') throw errorOf(outcome);
   }
 
   async #acquireEarly(): Promise<LockOutcome> {
@@ -287,8 +206,9 @@ export class LockClient<Channel extends LockChannel> {
       const isDown = outcome instanceof Failure && ++this.#failures >= FAILURES_MAX;
       const graceMs = outcome === 'busy' ? (QUEUE_TIMEOUTS - 1) * timeoutMs : 0;
       if (isDown || now() > (this.#deadline as number) + graceMs) return outcome;
-      assert(this.#phase === 'early', 'only a unit that has not written releases its locks to take them again');
+      assert(!this.hasEffects, 'only a unit that has not written releases its locks to take them again');
       const hasRead = this.#steps !== 0;
+      if (hasRead) await this.#ports.beforeRelease();
       this.release();
       if (outcome !== 'busy') await this.#sleep(Math.min(RETRY_MS * this.#attempts, periodMs / 2));
       if (hasRead) return START_OVER;
@@ -363,7 +283,6 @@ export class LockClient<Channel extends LockChannel> {
     if (isBrief || locks.some((lock) => lock !== ESCALATION_LOCK)) return outcome;
     // The escalation lock only prevents deadlocks, so a unit does without it if its group is down.
     this.wanted.delete(ESCALATION_LOCK);
-    this.#hasSkippedEscalation = true;
     return 'skipped';
   }
 }

@@ -18,6 +18,12 @@ export function lockOfSlot(database: number, slot: number): LockId {
   return database === 0 ? slot : DATABASE_LOCKS + database - 1;
 }
 
+/** The locks of all keys of a database, or of every database. */
+export function locksOfDatabase(database?: number): LockId[] {
+  if (database !== undefined && database !== 0) return [lockOfSlot(database, 0)];
+  return Array.from({ length: database === 0 ? DATABASE_LOCKS : ESCALATION_LOCK }, (_, lock) => lock);
+}
+
 export function lockOfKey(database: number, key: Word): LockId {
   return lockOfSlot(database, database !== 0 ? 0 : typeof key === 'string' ? slotOfText(key) : slotOf(key));
 }

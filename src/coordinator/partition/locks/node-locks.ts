@@ -8,6 +8,7 @@ import type { Client } from '../../../acceptor/clients/client.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import { SLOTS_LOCKED } from '../../../acceptor/connection/special-states.js';
 import type { Environment } from '../../../acceptor/environment.js';
+import type { VictimLocks } from '../../../acceptor/replication/memory/evictor.js';
 import type { Replication } from '../../../acceptor/replication/replication.js';
 import { atOnce } from '../../../acceptor/scheduling/slices.js';
 import { andThen } from '../../../acceptor/scheduling/work.js';
@@ -31,7 +32,7 @@ import { type ForwardingParts, mayWrite } from '../routing/single-forwarder.js';
 import { type Channel, type Dialect, LocalChannel, RemoteChannel } from './channel.js';
 import { LateScripts } from './late-scripts.js';
 import { LOCKED, LockClient, type LockClientPorts } from './lock-client.js';
-import { binOfLock, type LockId, locksOfRequest } from './lock-id.js';
+import { binOfLock, type LockId, lockOfKey, locksOfRequest } from './lock-id.js';
 import {
   decodeCall,
   LOCK_REPLIES,
@@ -45,7 +46,7 @@ import type { Waiter } from './lock-table.js';
 
 /** A longer request is assumed to have a key in any slot. */
 const SEARCHED_MAX = 2048;
-/** Each transaction that has locks, or waits for them, needs connections of its own. */
+/** Each command or transaction that has locks, or waits for them, needs connections of its own. */
 const TRANSACTIONS_MAX = 64;
 
 export type LockParts = Environment & ForwardingParts & { readonly replication: () => Replication | undefined };
@@ -61,6 +62,11 @@ type Wanted = Pick<Waiter, 'locks' | 'isRead'>;
 
 const ALL_SLOTS: Wanted = { locks: undefined, isRead: false };
 
+const lockOfVictim = (database: number, key: Uint8Array): Wanted => ({
+  locks: [lockOfKey(database, key)],
+  isRead: false,
+});
+
 const setTimer: SetTimer = (ms, run) => {
   const timer = setTimeout(run, Math.min(ms, TIMER_MAX_MS)).unref();
   return () => clearTimeout(timer);
@@ -72,6 +78,8 @@ export class NodeLocks {
   readonly #granted: LockServer<Connection>;
   /** The log that the permit is from. A node gets another when it changes its group. */
   #log: Replication | undefined;
+  /** The last term in which `knowsWrites` has found this node to lead. */
+  #term = 0;
   #isStopping = false;
   readonly lateScripts = new LateScripts();
   #transactions = 0;
@@ -89,7 +97,7 @@ export class NodeLocks {
         server.acceptor.states.set(SLOTS_LOCKED, this.#granted.hasLocks);
       },
       isHere: (lock) => routes.groups.isPartitioned && table.routeOfBin(binOfLock(lock)) === ROUTE_HERE,
-      settle: () => settleWrites(server),
+      settle: () => this.#settle(),
       confirm: async () => (await Promise.allSettled([this.#log?.confirmed()]))[0].status === 'fulfilled',
       permit: (step) => this.#log?.tell({ type: 'lock-permit', step }),
       activityOf: (connection) => (this.#isServed(connection) ? undefined : connection.lastRead),
@@ -104,6 +112,18 @@ export class NodeLocks {
     return lockPeriodMs(this.#server.config.current.clusterTick);
   }
 
+  /** A holder must find the effects of earlier writes and evictions, and earlier reads must not find those of the holder. */
+  #settle(): boolean | Promise<boolean> {
+    const log = this.#log as Replication;
+    const writes = settleWrites(this.#server);
+    const evictions = log.evictor.proposed;
+    if (evictions.size === 0 && log.lane.reads.isEmpty) return writes;
+    return Promise.all([writes, log.confirmed(), ...evictions]).then(
+      ([isSettled]) => isSettled,
+      () => false,
+    );
+  }
+
   /** A holder that does not read its replies, or whose write is paused, counts as idle. */
   #isServed(connection: Connection): boolean {
     const { clients, blocked } = this.#server;
@@ -112,8 +132,20 @@ export class NodeLocks {
     return isWaiting && connection.socket.writableLength === 0 && client !== undefined && !blocked.has(client);
   }
 
-  get #leads(): boolean {
+  get leads(): boolean {
     return this.#server.replication()?.status?.role === 'leader';
+  }
+
+  /**
+   * Whether the framer can tell how long a slot has been quiet. Only a leader can, and holders may have had any slot at its
+   * predecessor.
+   */
+  get knowsWrites(): boolean {
+    const status = this.#server.replication()?.status;
+    if (status?.role !== 'leader') return false;
+    if (status.term !== this.#term) this.#routes.table.markAllWritten();
+    this.#term = status.term;
+    return true;
   }
 
   /** Whether this connection's requests may have to wait for a lock. */
@@ -133,17 +165,23 @@ export class NodeLocks {
     // A unit that met the pause midway would lose its locks.
     if (pause.mode !== undefined && isNew && !call.isShared && !client.isGone)
       return pause.waitForEnd(client).then(() => this.lock(client, call));
-    if (client.isGone || !this.#leads || (this.#isStopping && isNew && !client.isInternal)) return 'elsewhere';
+    if (client.isGone || !this.leads || (this.#isStopping && isNew && !client.isInternal)) return 'elsewhere';
     const log = replication() as Replication;
     if (log !== this.#log) {
       this.#granted.takePermit('lost');
       this.#log = log;
       log.onLockPermit = (news) => this.#granted.takePermit(news);
+      log.evictor.locks = this.#forEvictor;
     }
     // As in an atomic script, a blocking command does not wait.
     client.mayBlock = false;
     return this.#granted.lock(connection, call);
   }
+
+  readonly #forEvictor: VictimLocks = {
+    isLocked: (database, key) => this.#granted.hasLocks && this.#granted.blocks(lockOfVictim(database, key)),
+    reserve: (database, key, ms) => this.#granted.reserve(lockOfVictim(database, key), ms),
+  };
 
   /** GROUP UNLOCK. Also call it when a client has closed. */
   unlock(client: Client): void {
@@ -215,7 +253,7 @@ export class NodeLocks {
     return this.#granted.hasLocks ? drained : undefined;
   }
 
-  /** Runs a transaction that takes locks, as soon as few enough others do. Scripts are limited by their threads. */
+  /** Runs a command or transaction that takes locks, as soon as few enough others do. Scripts are limited by their threads. */
   async admit<T>(run: () => Promise<T>): Promise<T> {
     if (++this.#transactions > TRANSACTIONS_MAX) await new Promise<void>((resolve) => this.#queued.push(resolve));
     try {
@@ -226,30 +264,28 @@ export class NodeLocks {
     }
   }
 
-  /** The locks of one unit. With `checksUser`, its channels apply the user's rules, also to what a script does. */
+  /** The locks of one unit. Its channels check no ACL rules. */
   clientFor(
     client: Client,
-    how: Pick<LockClientPorts<Channel>, 'onUnisolated'> & {
+    how: Pick<LockClientPorts<Channel>, 'beforeRelease'> & {
       readonly isShared: boolean;
-      readonly checksUser: boolean;
       readonly dialect: () => Dialect;
     },
   ): LockClient<Channel> {
     const server = this.#server;
     const { groups, relays, incoming } = this.#routes;
     const { nodeId, clusterWriteTimeout: timeoutMs } = server.config.current;
-    const { connection } = client;
     const open = (group: GroupId): Channel => {
-      if (group === groups.state?.id && this.#leads)
-        return new LocalChannel(new OwnConnection(server, client, how.checksUser), this, incoming, nodeId);
+      if (group === groups.state?.id && this.leads)
+        return new LocalChannel(new OwnConnection(server, client, false), this, incoming, nodeId);
       const dialect = how.dialect();
-      const relay = relays.toLeader(group, dialect, how.checksUser ? connection.user : undefined);
+      const relay = relays.toLeader(group, dialect);
       return new RemoteChannel(server, client, relay, dialect, nodeId);
     };
     const ownerOf = (lock: LockId): GroupId => groups.map?.claims[binOfLock(lock)]?.owner ?? '';
-    const { onUnisolated, isShared } = how;
+    const { beforeRelease, isShared } = how;
     return new LockClient(
-      { periodMs: this.#periodMs, timeoutMs, now: monotonic, setTimer, ownerOf, open, onUnisolated },
+      { periodMs: this.#periodMs, timeoutMs, now: monotonic, setTimer, ownerOf, open, beforeRelease },
       isShared,
     );
   }

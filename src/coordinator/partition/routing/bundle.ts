@@ -13,7 +13,7 @@ import { commandByName } from '../../../config/commands/table.js';
 import { JOIN_NONE } from '../../../engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../../engine/layout/reply.js';
 import { BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, MARK_WRITES } from '../../../engine/layout/routes.js';
-import { type Forwarded, GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
+import { type Forwarded, UNKNOWN_OUTCOME } from './forwarded.js';
 
 /** The replies since the last flush, of whichever bundle is being answered. */
 const SCRATCH = Buffer.allocUnsafeSlow(128 * 1024);
@@ -184,12 +184,12 @@ export class Bundle implements Forwarded {
     );
   }
 
-  fail(which: 'all' | 'writes'): void {
+  fail(which: 'all' | 'writes', down: string): void {
     this.#error = undefined;
     this.#begun = undefined;
     for (const end = which === 'all' ? this.count : this.#endOfWrites(); this.answered < end;) {
       const mayBeDone = this.tries !== 0 && (this.markOf(this.answered) & MARK_WRITES) !== 0;
-      this.#refuse(mayBeDone ? UNKNOWN_OUTCOME : GROUP_DOWN);
+      this.#refuse(mayBeDone ? UNKNOWN_OUTCOME : down);
     }
     this.flush();
   }

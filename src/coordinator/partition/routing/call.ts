@@ -4,10 +4,12 @@ import { type Answer, Pieces } from '../../../acceptor/clients/handler.js';
 import { RequestWriter, type Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import { atOnce, type Steps } from '../../../acceptor/scheduling/slices.js';
+import { PROTOCOL_RESP3 } from '../../../engine/layout/batch.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { copyOf } from '../../../shards/wasm/copy.js';
 import type { GroupId } from '../protocol/map.js';
 import { type Forwarded, GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
+import { replyEnds } from './reply-ends.js';
 
 const WORDS_PER_STEP = 128;
 const MINUS = 0x2d;
@@ -71,9 +73,9 @@ export class Call implements Forwarded {
 
   flush(): void {}
 
-  fail(): void {
+  fail(_which?: 'all' | 'writes', down = GROUP_DOWN): void {
     this.#left = 0;
-    this.#resolve(new Failure(this.writes && this.tries !== 0 ? UNKNOWN_OUTCOME : GROUP_DOWN));
+    this.#resolve(new Failure(this.writes && this.tries !== 0 ? UNKNOWN_OUTCOME : down));
   }
 }
 
@@ -116,6 +118,25 @@ export const begins = (reply: Received, text: string): boolean =>
 export function errorOf(reply: Received): string | undefined {
   if (reply instanceof Failure) return reply.text;
   return reply[0]?.[0] === MINUS ? Buffer.concat(reply).toString('latin1', 1).trimEnd() : undefined;
+}
+
+export const isNull = (reply: Received): boolean => ['_', '$-1', '*-1'].some((text) => begins(reply, text));
+
+/** Undefined for any other reply. */
+export function integerOf(reply: Received): number | undefined {
+  return begins(reply, ':') ? Number(Buffer.concat(reply as Buffer[]).toString('latin1', 1)) : undefined;
+}
+
+/** The elements of an array, or the keys and values of a map, as they were received. */
+export function elementsOf(reply: readonly Buffer[]): Buffer[][] {
+  const bytes = Buffer.concat(reply);
+  const ends = replyEnds(PROTOCOL_RESP3);
+  const elements: Buffer[][] = [];
+  for (let at = bytes.indexOf('\n') + 1, end = at; at < bytes.length; at = end) {
+    end = ends.next(bytes, at);
+    elements.push([bytes.subarray(at, end)]);
+  }
+  return elements;
 }
 
 export const answerOf = (reply: Received): Answer => (reply instanceof Failure ? reply : new Pieces(reply));

@@ -1,5 +1,5 @@
 /**
- * `cluster-cross-slot`: whose transactions and scripts are split, and the advice for those that are not.
+ * `cluster-cross-slot`: whose requests are split, and the advice for those that are not.
  *
  * A script's keys are known only as it runs. So where it may be split, it first runs *confined* to one slot. A call that
  * reaches further rolls it back, with an error that the client's node acts on (transactions/eval/split.ts).
@@ -21,12 +21,9 @@ const ADVICE =
 export class CrossSlot {
   readonly #server: Parts;
   readonly #table: RouteTable;
-  /** For INFO: the CROSSSLOT errors of plain clients, their scripts that saw one group only, and what has been split. */
+  /** For INFO: the CROSSSLOT errors of plain clients, and what has been split. */
   refusals = 0;
-  partialScripts = 0;
   splitUnits = 0;
-  /** Those of them that were not isolated. */
-  unisolatedUnits = 0;
 
   constructor(server: Parts, table: RouteTable) {
     this.#server = server;
@@ -53,14 +50,8 @@ export class CrossSlot {
     if (mode === undefined || this.refusals++ !== 0) return CROSS_SLOT;
     this.#server.log.warning('A plain client has got CROSSSLOT, which some libraries do not report', {
       address: client.address,
-      action: mode === 'refuse' ? `give the keys one hash tag, or ${ADVICE}` : 'give the keys one hash tag',
+      action: `give the keys one hash tag, or ${ADVICE}`,
     });
     return CROSS_SLOT;
-  }
-
-  notePartialScript(script: string): void {
-    if (this.partialScripts++ !== 0) return;
-    const text = "A plain client's script has scanned or flushed the keys of only one group";
-    this.#server.log.warning(text, { script, action: ADVICE });
   }
 }

@@ -21,6 +21,6 @@ export interface Forwarded {
   answer(bytes: Buffer, start: number, end: number): void;
   /** Passes the replies so far on. Must follow `answer` before another forwarded request is answered. */
   flush(): void;
-  /** Fails the unanswered requests: all, or those up to the last write. */
-  fail(which: 'all' | 'writes'): void;
+  /** Fails the unanswered requests: all, or those up to the last write. `down` is the error of those without effect. */
+  fail(which: 'all' | 'writes', down: string): void;
 }

@@ -10,6 +10,8 @@ import type { TrackingState } from '../../../acceptor/clients/tracking-state.js'
 import { type Connection, memcachedError } from '../../../acceptor/connection/connection.js';
 import type { Exchange, Part } from '../../../acceptor/connection/exchange.js';
 import type { Forwarding } from '../../../acceptor/turn/forwarding.js';
+import { monotonic } from '../../../base/system/clocks.js';
+import { commandId } from '../../../config/commands/table.js';
 import { CONN_SCREENED } from '../../../engine/layout/connection.js';
 import { SHARDS_MAX } from '../../../engine/layout/placement.js';
 import {
@@ -17,8 +19,13 @@ import {
   BUNDLE_ROUTE,
   ROUTES_BUNDLE,
   ROUTES_CHECKS_LOCKS,
+  ROUTES_CHECKS_READS,
   ROUTES_CHECKS_TAGS,
   ROUTES_FORWARD_LIMIT,
+  ROUTES_NOW,
+  ROUTES_QUIET_COMMAND,
+  ROUTES_READING,
+  ROUTES_WRITING,
 } from '../../../engine/layout/routes.js';
 import { bufferOver } from '../../../shards/wasm/buffer-over.js';
 import { Bundle, type BundleHost } from './bundle.js';
@@ -34,6 +41,14 @@ import { WholeBundle } from './whole-bundle.js';
 /** A client is closed if its replies are so much larger than expected that this many bytes wait for it. */
 const BUFFERED_MAX = 1024 ** 3;
 
+const GROUP = commandId('group');
+
+/** See partition/locks/node-locks.ts. */
+interface Locks {
+  binds(connection: Connection): boolean;
+  readonly knowsWrites: boolean;
+}
+
 export class Forwarder implements Forwarding, BundleHost {
   readonly misses: BundleHost['misses'];
   readonly #server: ForwardingParts;
@@ -42,15 +57,10 @@ export class Forwarder implements Forwarding, BundleHost {
   /** The acceptor's memory. */
   #memory!: Buffer;
   readonly #longSenders = new Set<Connection>();
-  readonly #mayMeetLock: (connection: Connection) => boolean;
+  readonly #locks: () => Locks | undefined;
 
-  constructor(
-    server: ForwardingParts,
-    table: RouteTable,
-    relays: Relays,
-    mayMeetLock: (connection: Connection) => boolean,
-  ) {
-    this.#mayMeetLock = mayMeetLock;
+  constructor(server: ForwardingParts, table: RouteTable, relays: Relays, locks: () => Locks | undefined) {
+    this.#locks = locks;
     this.#server = server;
     this.misses = server.misses;
     this.#table = table;
@@ -63,10 +73,21 @@ export class Forwarder implements Forwarding, BundleHost {
 
   prepare(connection: Connection): void {
     const { engine, records } = this.#server.acceptor;
-    const at = (this.#table.address + ROUTES_FORWARD_LIMIT) >>> 2;
-    engine.unsigned[at] = Math.max(connection.forwarded.limit - connection.forwarded.count, 1);
-    engine.bytes[this.#table.address + ROUTES_CHECKS_TAGS] = Number(connection.forwarded.tags !== undefined);
-    engine.bytes[this.#table.address + ROUTES_CHECKS_LOCKS] = Number(this.#mayMeetLock(connection));
+    const { bytes, halves, unsigned } = engine;
+    const { forwarded } = connection;
+    const { address } = this.#table;
+    const locks = this.#locks();
+    unsigned[(address + ROUTES_FORWARD_LIMIT) >>> 2] = Math.max(forwarded.limit - forwarded.count, 1);
+    bytes[address + ROUTES_CHECKS_TAGS] = Number(forwarded.tags !== undefined);
+    bytes[address + ROUTES_CHECKS_LOCKS] = Number(locks?.binds(connection) === true);
+    bytes[address + ROUTES_CHECKS_READS] = Number(forwarded.readSlots !== undefined);
+    if (forwarded.readSlots !== undefined) bytes.set(forwarded.readSlots, address + ROUTES_READING);
+    // Another node has put its clients' requests in order.
+    const isOrdered = connection.hops !== 0 || (connection.exchanges.length === 0 && connection.staged === 0);
+    bytes[address + ROUTES_WRITING] = isOrdered ? 0 : forwarded.writing;
+    const takesQuiet = connection.hops !== 0 && locks?.knowsWrites === true;
+    halves[(address + ROUTES_QUIET_COMMAND) >>> 1] = takesQuiet ? GROUP : 0;
+    if (takesQuiet) unsigned[(address + ROUTES_NOW) >>> 2] = monotonic();
     const tracking = this.#trackingOf(connection);
     if (tracking === undefined || connection.hops !== 0) return;
     // A bundle cannot send invalidations to another client. And those of the client's own write would wait for the
@@ -80,7 +101,8 @@ export class Forwarder implements Forwarding, BundleHost {
   }
 
   take(connection: Connection): number {
-    const { exports, unsigned } = this.#server.acceptor.engine;
+    const { exports, bytes, unsigned } = this.#server.acceptor.engine;
+    connection.forwarded.noteWriting(bytes[this.#table.address + ROUTES_WRITING] as number);
     const start = this.#table.address + ROUTES_BUNDLE;
     let bundles = 0;
     for (let size = exports.takeForwarded(); size !== 0; size = exports.takeForwarded()) {

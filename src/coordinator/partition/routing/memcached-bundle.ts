@@ -30,30 +30,29 @@ export class MemcachedBundle extends Bundle {
     const whole = this.#pieces.length === 0 ? last : Buffer.concat([...this.#pieces.splice(0), last]);
     const isContinued = (this.markOf(this.answered) & MARK_CONTINUES) !== 0;
     const trimmed = trimReply(whole, this.protocol, isContinued);
-    const reply = (isOutage(trimmed, this.protocol) && this.#miss()) || trimmed;
+    const reply = (isOutage(trimmed, this.protocol) && this.#miss(GROUP_DOWN)) || trimmed;
     if (isContinued) this.failure ??= errorAmidValues(reply);
     this.takeReply(reply, 0, reply.length);
   }
 
-  override fail(): void {
-    if (!this.host.misses.replaces(this.sender, GROUP_DOWN))
-      this.failure = this.tries !== 0 && this.writes ? UNKNOWN_OUTCOME : GROUP_DOWN;
+  override fail(_which: 'all' | 'writes', down: string): void {
+    if (!this.host.misses.replaces(this.sender, down))
+      this.failure = this.tries !== 0 && this.writes ? UNKNOWN_OUTCOME : down;
     while (!this.isDone) {
-      const reply = this.#miss() ?? this.#refusal();
+      const reply = this.#miss(down) ?? this.#refusal(down);
       this.takeReply(reply, 0, reply.length);
     }
     this.flush();
   }
 
-  #miss(): Buffer | undefined {
+  #miss(down: string): Buffer | undefined {
     const { misses } = this.host;
-    if (!misses.replaces(this.sender, GROUP_DOWN)) return undefined;
-    return misses.replyTo(this.sender, GROUP_DOWN, ...this.#nextRequest());
+    return misses.replaces(this.sender, down) ? misses.replyTo(this.sender, down, ...this.#nextRequest()) : undefined;
   }
 
-  #refusal(): Buffer {
+  #refusal(down: string): Buffer {
     const mark = this.markOf(this.answered);
-    const error = this.tries !== 0 && (mark & MARK_WRITES) !== 0 ? UNKNOWN_OUTCOME : GROUP_DOWN;
+    const error = this.tries !== 0 && (mark & MARK_WRITES) !== 0 ? UNKNOWN_OUTCOME : down;
     const reply = Buffer.concat(refusedReply(error, this.protocol, ...this.#nextRequest()));
     if (reply.length === 0 || (mark & MARK_CONTINUES) !== 0) this.failure ??= error;
     return reply;

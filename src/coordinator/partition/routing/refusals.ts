@@ -14,6 +14,10 @@ export const STILL_MOVING = new Failure(
 export const BEYOND_SLOT = new Failure('CROSSSLOT the script has not run, because it reaches beyond one slot');
 export const IN_OTHER_BIN = 'CROSSSLOT the script has not run, because this group does not own bin ';
 
+export const ONE_GROUP_ONLY = new Failure(
+  "CROSSSLOT the script has not run, because it would see only one group's keys: set 'cluster-cross-slot split' on all nodes",
+);
+
 /** The commands that `reachRefusal` checks. */
 export const MAY_REACH: readonly string[] = ['move', 'copy', 'sort', 'sort_ro'];
 

@@ -29,6 +29,8 @@ const NEAR_MS = 2;
 const LINGER_MS = 0.5;
 
 export interface RelayHost {
+  /** The error for requests that cannot reach the group. */
+  readonly downError: () => string;
   readonly elapsed: () => number;
   readonly afterTurn: (run: () => void) => void;
   readonly protocol: number;
@@ -140,7 +142,7 @@ export class Relay {
     if (!isClosing) this.#unsent = [];
     this.#isFlushing = false;
     if (socket === undefined) {
-      for (const forwarded of queue) forwarded.fail('all');
+      for (const forwarded of queue) forwarded.fail('all', this.#host.downError());
       this.#closeIfDone();
       return;
     }
@@ -215,7 +217,7 @@ export class Relay {
         this.isClosed || forwarded.isPatient || forwarded.tries >= TRIES_MAX || writers.has(forwarded.sender);
       const { writes } = forwarded;
       if (writes) writers.add(forwarded.sender);
-      if (writes || isHopeless) forwarded.fail(isHopeless ? 'all' : 'writes');
+      if (writes || isHopeless) forwarded.fail(isHopeless ? 'all' : 'writes', this.#host.downError());
     }
     this.#unsent = [...sent.filter(({ isDone }) => !isDone), ...this.#unsent];
     if (this.#unsent.length !== 0) this.#flushSoon();

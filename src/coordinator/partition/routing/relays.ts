@@ -8,6 +8,7 @@ import type { Socket } from 'node:net';
 import { setTimeout as after } from 'node:timers/promises';
 import type { User } from '../../../acceptor/acl/user.js';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
+import { GROUP_LOST, lookupsWait } from '../../../acceptor/clients/misses.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import type { ConnectionRecords } from '../../../acceptor/connection/connection-records.js';
 import type { Environment } from '../../../acceptor/environment.js';
@@ -18,6 +19,7 @@ import type { Links } from '../links/links.js';
 import type { BrokenLink } from '../links/outcomes.js';
 import type { Wait } from '../links/silence.js';
 import { type ClusterMap, findGroup, type GroupId, type GroupNode } from '../protocol/map.js';
+import { GROUP_DOWN } from './forwarded.js';
 import { Relay, type RelayHost } from './relay.js';
 import { awaitsForwarded, FORWARDED_REPLIES } from './send-window.js';
 
@@ -142,8 +144,8 @@ export class Relays {
   }
 
   /** Like `exclusive`, for slot locks, which no other member can grant. */
-  toLeader(group: GroupId, how: { readonly database: number; readonly protocol: number }, user?: User): BorrowedRelay {
-    return this.#borrow(group, [how.protocol, how.database, 1, ...rulesOf(user)], true);
+  toLeader(group: GroupId, how: { readonly database: number; readonly protocol: number }): BorrowedRelay {
+    return this.#borrow(group, [how.protocol, how.database, 1], true);
   }
 
   #borrow(group: GroupId, settings: readonly Word[], needsLeader: boolean): BorrowedRelay {
@@ -187,6 +189,7 @@ export class Relays {
       elapsed: this.#options.elapsed,
       afterTurn: this.#options.afterTurn,
       protocol: purpose.settings[0] as number,
+      downError: () => (this.#options.links.isLost(group) ? GROUP_LOST : GROUP_DOWN),
       connect: () => this.#connectPatiently(group, purpose, relay),
       awaitOutcomes: (socket) => this.#options.links.awaitOutcomes(this.#links.get(socket) as BrokenLink),
       ...(onLongReply && { onLongReply }),
@@ -195,7 +198,7 @@ export class Relays {
     return relay;
   }
 
-  /** With `cluster-miss-when-down`, a failure would be taken for missing keys. So it waits for a group that may be back soon. */
+  /** In a cache, it waits for a group that may soon be back or given up. */
   async #connectPatiently(group: GroupId, purpose: Purpose, relay: Relay): Promise<Socket | undefined> {
     const { links, config } = this.#options;
     const { liveness } = links;
@@ -206,9 +209,10 @@ export class Relays {
       const outcome = await this.#connect(group, purpose, () => relay.wait);
       if (typeof outcome !== 'string') return outcome;
       if (outcome === 'refused') break;
-      const waits =
-        outcome === 'away' && config.current.clusterMissWhenDown && liveness.now() - troubleAt < MISS_WAIT_MS;
-      if (waits) await after(RETRY_MS, undefined, { ref: false });
+      // Closed ports do not prove that the keys are gone, since a firewall may answer for them. Only the roster does.
+      const waits = outcome === 'away' || !config.current.clusterMissWhenDown;
+      if (waits && lookupsWait(config.current) && !links.isLost(group) && liveness.now() - troubleAt < MISS_WAIT_MS)
+        await after(RETRY_MS, undefined, { ref: false });
       else destination.isDown = true;
     }
     return undefined;

@@ -2,12 +2,15 @@
 
 import { type AcceptorRequest, ARGS_AT_ONCE } from '../../../acceptor/turn/acceptor-requests.js';
 import { slotOf } from '../../../base/slots.js';
+import { monotonic } from '../../../base/system/clocks.js';
 import { eachKey } from '../../../config/commands/find-keys.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import type { Command } from '../../../config/commands/table.js';
 import { FRAME_ARGC } from '../../../engine/layout/batch.js';
 import { ROUTE_ELSEWHERE, ROUTE_HERE } from '../../../engine/layout/bins.js';
 import {
+  DATABASE_LOCKS,
+  LOCK_EXCLUSIVE,
   LOCK_FREE,
   PLACE_AWAY,
   PLACE_CROSS,
@@ -22,6 +25,7 @@ import {
   ROUTES_NEAR,
   ROUTES_RECORDS,
   ROUTES_SIZE,
+  ROUTES_WRITTEN_AT,
 } from '../../../engine/layout/routes.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import { binOf, type ClusterMap, type GroupId, soleOwnerOf } from '../protocol/map.js';
@@ -75,6 +79,8 @@ export class RouteTable {
     this.#engine.bytes.set(numbered, this.address + ROUTES_BINS);
     this.#engine.bytes[this.address + ROUTES_DIVIDED] = Number(this.isDivided);
     this.#markNear(near.map((group) => owners.indexOf(group)));
+    // Holders may have had the slots that have just arrived.
+    if (hasChanged) this.markAllWritten();
     exports.setRoutes(this.address);
     return hasChanged;
   }
@@ -82,13 +88,24 @@ export class RouteTable {
   #allocate(): number {
     const address = this.#engine.exports.takeRoom(ROUTES_SIZE) >>> 0;
     if (address === 0) throw new Error('no memory for the routes');
-    this.#engine.bytes.fill(LOCK_FREE, address + ROUTES_LOCKS, address + ROUTES_SIZE);
+    this.#engine.bytes.fill(0, address, address + ROUTES_RECORDS);
+    this.#engine.bytes.fill(LOCK_FREE, address + ROUTES_LOCKS, address + ROUTES_WRITTEN_AT);
     return address;
   }
 
   /** Tells the framer a slot lock's mode (LOCK_...). */
   markLock(lock: number, mode: number): void {
-    this.#engine.bytes[this.address + ROUTES_LOCKS + lock] = mode;
+    const { bytes, unsigned } = this.#engine;
+    const at = this.address + ROUTES_LOCKS + lock;
+    if (bytes[at] === LOCK_EXCLUSIVE && lock < DATABASE_LOCKS)
+      unsigned[((this.address + ROUTES_WRITTEN_AT) >>> 2) + lock] = monotonic();
+    bytes[at] = mode;
+  }
+
+  /** Tells the framer that holders may have written any slot until now. */
+  markAllWritten(): void {
+    const start = (this.address + ROUTES_WRITTEN_AT) >>> 2;
+    this.#engine.unsigned.fill(monotonic(), start, start + DATABASE_LOCKS);
   }
 
   #markNear(routes: readonly number[]): void {

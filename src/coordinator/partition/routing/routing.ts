@@ -30,18 +30,27 @@ import { Relays } from './relays.js';
 import { type Request, RouteTable, routeOf } from './route-table.js';
 import { awaitsForwarded } from './send-window.js';
 import { settleRequests } from './settle.js';
-import { type Here, SingleForwarder, type SingleParts } from './single-forwarder.js';
+import { type Here, isShort, SingleForwarder, type SingleParts } from './single-forwarder.js';
 import { splitOf } from './split.js';
 
 /** A request that has been passed on this often is passed on again only by a node that is up to date with its log. */
 export const CAREFUL_HOPS = 3;
 export const HOPS_MAX = 8;
 
-const WAIT = Symbol('wait');
+export const WAIT = Symbol('wait');
 /** The next step for a request. Undefined: run it here. A function sends it elsewhere. */
 export type Plan = undefined | typeof WAIT | Failure | (() => Promise<Answer | undefined>);
 /** Undefined: run the request here. A promise of undefined: route it again. */
 export type Diversion = undefined | Failure | Promise<Answer | undefined>;
+
+/** The ways to run a request that the router provides. */
+export interface Ways {
+  /** Runs this group's share of it. */
+  readonly here: Here['run'];
+  /** These isolate it over several slots (transactions/split). The second is for an MGET. */
+  readonly underLocks: () => Promise<Answer>;
+  readonly quietly: (ownerOf: (slot: number) => GroupId, here: Here) => Promise<Answer>;
+}
 
 /** A longer request is assumed to have a key in any bin that is changing hands. */
 const SEARCHED_MAX = 2048;
@@ -84,7 +93,7 @@ export class Routing {
     this.table = new RouteTable(engine);
     this.crossSlot = new CrossSlot(server, this.table);
     this.singles = new SingleForwarder(server, relays);
-    this.#forwarder = new Forwarder(server, this.table, relays, (connection) => this.mayMeetLock(connection));
+    this.#forwarder = new Forwarder(server, this.table, relays, () => this.locks);
     groups.onChange((change) => {
       if (change?.type === 'close') this.#breakGuards();
       this.#follow();
@@ -120,9 +129,9 @@ export class Routing {
     return this.mayMeetLock(connection) ? this.locks?.waitOf(connection, requests()) : undefined;
   }
 
-  /** Runs a write to whole databases, such as a flush, when no slot is locked. */
+  /** Runs a write to whole databases, such as a flush, when no other connection has locked a slot. */
   async afterLocks(connection: Connection, write: () => Promise<Answer>): Promise<Answer> {
-    while (this.mayMeetLock()) {
+    while (this.mayMeetLock(connection)) {
       connection.command.setDiverted(true);
       const error = await this.locks?.waitFor(connection);
       connection.command.setDiverted(false);
@@ -149,10 +158,11 @@ export class Routing {
     if (state === undefined || map === undefined || routes === undefined) this.table.clear();
     else {
       this.singles.relays.follow(map);
-      const hadSlotRules = this.table.hasSlotRules;
+      const { hasSlotRules: hadSlotRules, isDivided: wasDivided } = this.table;
       const hasChanged = this.table.update(state, map, routes, this.#groups.ledByGuests);
       // Earlier watches were not held to one slot, so their transaction could run in another group, unguarded.
       if (this.table.hasSlotRules && !hadSlotRules) watches.spoil(() => true);
+      if (this.table.isDivided && !wasDivided) this.#closeBroadcastClients();
       if (!hasChanged) return;
     }
     this.#server.acceptor.states.set(DIVIDED, this.table.isDivided);
@@ -164,47 +174,66 @@ export class Routing {
     if (routes?.some((route, bin) => route === ROUTE_ELSEWHERE && before?.[bin] !== route)) tracking.invalidateAll();
   }
 
-  /**
-   * Decides where a request with keys runs, and takes it there unless that is here. It must have passed the ACL check.
-   * `runHere` runs this group's share of one that is split.
-   */
-  divert(client: Client, command: Command, request: Request, runHere: Here['run']): Diversion {
-    return this.carryOut(client.connection, () => this.#plan(client, command, request, runHere));
+  /** A plain client that tracks with BCAST would not hear of the keys that are about to leave. */
+  #closeBroadcastClients(): void {
+    const { clients } = this.#server;
+    for (const client of clients)
+      if (client.tracking?.broadcast === true && !client.isClusterAware) clients.close(client);
   }
 
-  #plan(client: Client, command: Command, request: Request, run: Here['run']): Plan {
+  /** Decides where a request with keys runs, and takes it there unless that is here. It must have passed the ACL check. */
+  divert(client: Client, command: Command, request: Request, ways: Ways): Diversion {
+    return this.carryOut(client.connection, () => this.#plan(client, command, request, ways));
+  }
+
+  #plan(client: Client, command: Command, request: Request, ways: Ways): Plan {
     const { connection } = client;
     const database = this.#server.acceptor.records.database(connection);
     const place = this.table.locate(command, request, database);
-    const maySplit = splitOf(command) !== undefined && !this.isRedirected(connection);
-    const refusal = this.#refusal(client, place, maySplit, command, request);
+    const isDivisible = splitOf(command) !== undefined && !this.isRedirected(connection);
+    const isolates = !runsScript(command) && this.crossSlot.modeOf(client) === 'split';
+    const refusal = this.#refusal(client, place, isDivisible || isolates, command, request);
     if (refusal !== undefined) return refusal;
-    const locked = (): Plan => this.planForLocks(connection, () => [[command, request]]);
-    if ((place & PLACE_SCATTERED) === 0) {
-      // Plain commands share a relay, as in the framer. Otherwise the end of a move would open a link for every client
-      // that it has held.
-      const mayShare = command.place === 'shard' && !blocks(command) && (place & PLACE_REACHING) === 0;
-      const forward = (group: GroupId): Promise<Answer> =>
-        this.singles[mayShare ? 'forwardShared' : 'forward'](group, client, command, request.args);
-      return this.planFor(connection, place, forward) ?? locked();
-    }
+    if (!isDivisible && this.table.isCross(place)) return ways.underLocks;
+    if ((place & PLACE_SCATTERED) !== 0) return this.#planScattered(client, command, request, ways, isolates);
+    if (connection.forwarded.readSlots !== undefined)
+      return async () => void (await this.singles.afterEarlier(connection));
+    // Plain commands share a relay, as in the framer. Otherwise the end of a move would open a link for every client
+    // that it has held.
+    const mayShare = command.place === 'shard' && !blocks(command) && (place & PLACE_REACHING) === 0;
+    const forward = (group: GroupId): Promise<Answer> =>
+      this.singles[mayShare ? 'forwardShared' : 'forward'](group, client, command, request.args);
+    return this.planFor(connection, place, forward) ?? this.planForLocks(connection, () => [[command, request]]);
+  }
+
+  /** For an MGET, DEL or the like whose keys have several routes. */
+  #planScattered(client: Client, command: Command, request: Request, ways: Ways, isolates: boolean): Plan {
+    const { args } = request;
+    if (isolates && (command.name !== 'mget' || !isShort(args))) return ways.underLocks;
     const { claims } = this.#groups.map as ClusterMap;
-    const ownerOf = (key: Uint8Array): GroupId => (claims[binOf(0, slotOf(key))] as Claim).owner;
+    const ownerOf = (slot: number): GroupId => (claims[binOf(0, slot)] as Claim).owner;
     const step = command.keys[0]?.step ?? 1;
     const isMoving = (key: Uint8Array, i: number): boolean =>
       i % step === 0 && this.table.routeOfKey(0, key) === ROUTE_WAIT;
-    if (this.#routes?.includes(ROUTE_WAIT) && (request.args.length > SEARCHED_MAX || request.args.some(isMoving)))
-      return WAIT;
-    const group = this.#routes?.includes(ROUTE_HERE) ? this.table.ownerOf(ROUTE_HERE) : undefined;
-    return locked() ?? (() => this.singles.split(ownerOf, client, command, request.args, { group, run }));
+    if (this.#routes?.includes(ROUTE_WAIT) && (args.length > SEARCHED_MAX || args.some(isMoving))) return WAIT;
+    const here = {
+      group: this.#routes?.includes(ROUTE_HERE) ? this.table.ownerOf(ROUTE_HERE) : undefined,
+      run: ways.here,
+    };
+    const send = (): Promise<Answer> =>
+      isolates
+        ? ways.quietly(ownerOf, here)
+        : this.singles.split((key) => ownerOf(slotOf(key)), client, command, args, here);
+    return this.planForLocks(client.connection, () => [[command, request]]) ?? send;
   }
 
   /** The error for a command that may not join a transaction. */
   queueRefusal(client: Client, command: Command, request: Request): Failure | undefined {
     const { connection } = client;
     const place = this.table.locate(command, request, this.#server.acceptor.records.database(connection));
-    const maySplit = (splitOf(command) !== undefined || runsScript(command)) && this.crossSlot.splits(client);
-    return this.#refusal(client, place, maySplit, command, request) ?? this.#moved(connection, place);
+    return (
+      this.#refusal(client, place, this.crossSlot.splits(client), command, request) ?? this.#moved(connection, place)
+    );
   }
 
   #refusal(client: Client, place: number, maySplit: boolean, command: Command, request: Request): Failure | undefined {

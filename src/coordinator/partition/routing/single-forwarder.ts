@@ -317,9 +317,21 @@ export class SingleForwarder {
     const replies = await (isAtOnce
       ? this.#scatterShares(connection, command, shares, here)
       : Promise.all(shares.map((share) => this.#sendLong(share.group, connection, command, share.args))));
+    return this.joinShares(client, command, args, shares, replies);
+  }
+
+  joinShares(
+    client: Client,
+    command: Command,
+    args: readonly Uint8Array[],
+    shares: readonly Share[],
+    replies: readonly Received[],
+  ): Value | Promise<Value> {
     this.forbidCaching(client, command, args);
-    const found = shares.map((share, i) => this.#orMiss(connection, command, share.args, replies[i] as Received));
-    return slices.run(join(command, shares, found));
+    const found = shares.map((share, i) =>
+      this.#orMiss(client.connection, command, share.args, replies[i] as Received),
+    );
+    return this.#server.slices.run(join(command, shares, found));
   }
 
   async #scatterShares(sender: Connection, command: Command, shares: Share[], here: Here): Promise<Received[]> {

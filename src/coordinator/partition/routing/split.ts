@@ -43,7 +43,7 @@ export function* divide<Group>(
 }
 
 /** Decodes one reply, with its strings as bytes. */
-function* decodeReply(pieces: Received): Steps<Reply | Failure> {
+export function* decodeReply(pieces: Received): Steps<Reply | Failure> {
   if (pieces instanceof Failure) return pieces;
   const replies: Reply[] = [];
   const parser = new ReplyParser({ wantsBytes: () => true, reply: (reply) => replies.push(reply), push: () => {} });

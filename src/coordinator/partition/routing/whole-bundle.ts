@@ -47,9 +47,9 @@ export class WholeBundle extends Bundle {
     if (replies !== 0) this.#deliver(from, this.#start, this.#end, replies);
   }
 
-  override fail(which: 'all' | 'writes'): void {
+  override fail(which: 'all' | 'writes', down: string): void {
     this.#pieces = undefined;
-    super.fail(which);
+    super.fail(which, down);
   }
 
   #deliver(from: Buffer, start: number, end: number, replies: number): void {

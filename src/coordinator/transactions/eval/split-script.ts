@@ -1,22 +1,21 @@
 /**
  * Runs a script call by call, on a thread that has no shard.
  *
- * Next: scripts/threads/worker.ts, and split-unit.ts for the calls.
+ * Next: scripts/threads/worker.ts, and split/unit.ts for the calls.
  */
-import { setTimeout as after } from 'node:timers/promises';
 import type { Client } from '../../../acceptor/clients/client.js';
 import { type Answer, type CommandContext, NO_REPLY, Pieces } from '../../../acceptor/clients/handler.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import type { StatsParts } from '../../../acceptor/stats/parts.js';
-import { eachKey, isWord } from '../../../config/commands/find-keys.js';
+import { isWord } from '../../../config/commands/find-keys.js';
 import { type Command, commandById } from '../../../config/commands/table.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import type { DeadlockRisk } from '../../partition/locks/late-scripts.js';
 import { START_OVER } from '../../partition/locks/lock-client.js';
-import { ESCALATION_LOCK, lockOfKey, locksOfKeys } from '../../partition/locks/lock-id.js';
+import { ESCALATION_LOCK, locksOfKeys } from '../../partition/locks/lock-id.js';
 import type { NodeLocks } from '../../partition/locks/node-locks.js';
-import { begins, errorOf, type Received, type Words } from '../../partition/routing/call.js';
+import { errorOf, type Received } from '../../partition/routing/call.js';
 import { type ForwardingParts, mayWrite } from '../../partition/routing/single-forwarder.js';
 import { splitOf } from '../../partition/routing/split.js';
 import type { ClusterParts } from '../../topology/parts.js';
@@ -28,48 +27,19 @@ import { nameOf } from '../scripts/needs.js';
 import type { ScriptParts } from '../scripts/scripts.js';
 import type { SplitCall } from '../scripts/task.js';
 import type { ScriptThread } from '../scripts/threads/thread.js';
+import { failedPartWay, isInterruption } from '../split/errors.js';
+import { ALWAYS, SplitUnit } from '../split/unit.js';
 import { byteStrings } from './eval.js';
-import { SplitUnit } from './split-unit.js';
 
 export type SplitParts = Environment & ForwardingParts & StatsParts & ClusterParts & ScriptParts & UnitParts;
 
 /** Each page of a SCAN costs a round trip, so its default of 10 keys is raised. */
 const SCAN_COUNT: readonly Buffer[] = [Buffer.from('count'), Buffer.from('1000')];
-/** Far more than a short script takes. */
-const EXPIRY_MARGIN_MS = 50;
-/** During each wait, further keys come close to their end. A script that waited for them all would find none. */
-const EXPIRY_WAITS_MAX = 2;
-/** The replies of SET with NX, and of SETNX, for a key that exists. */
-const NOT_SET: readonly string[] = ['$-1', '_', ':0'];
-/** These errors are about the cluster and not the command. An atomic transaction or script could not meet them midway. */
-const INTERRUPTION =
-  /^(?:EXECABORT [^:]*: )?(?:CLUSTERDOWN|UNKNOWNOUTCOME|TRYAGAIN|LOADING|MISCONF|BUSY|OOM|CROSSSLOT) /;
-
-export const isInterruption = (error: string): boolean => INTERRUPTION.test(error);
-
-/** Client libraries would find the cause's code anywhere in the text, and send the request again. */
-export function failedPartWay(what: 'script' | 'transaction', cause: string): Failure {
-  const text = cause.replace(/^(?:EXECABORT [^:]*: )?[A-Z]+ (?:the script was split[^:]*: )?/, '');
-  return new Failure(
-    `UNKNOWNOUTCOME the ${what} was split and has failed part-way, so some of its writes may be done: ${text}`,
-  );
-}
 
 /** Whether a command may have written in spite of this error. */
 export function mayFailPartly(command: Command, args: readonly unknown[], error: string): boolean {
   const isDivided = command.keys.length === 0 || (splitOf(command) !== undefined && args.length > 1);
   return mayWrite(command) && (isDivided || error.startsWith('UNKNOWNOUTCOME '));
-}
-
-/** A call's first argument, with its database. */
-const nameOfKey = ({ database, args }: SplitCall): string => `${database} ${args[0]}`;
-
-/** Whether the command has one key, its first argument, and may leave that as it is. */
-function looksAtKey(command: Command, args: readonly Uint8Array[]): boolean {
-  if (command.name === 'set') return args.slice(2).some((arg) => isWord(arg, 'nx'));
-  if (mayWrite(command) && command.name !== 'setnx') return false;
-  const [first, second] = eachKey(command, args);
-  return first !== undefined && first.key === args[0] && second === undefined;
 }
 
 export async function prepareSplit(
@@ -108,7 +78,7 @@ export async function runSplit(context: CommandContext<SplitParts>): Promise<Ans
   if (!isReadOnly && server.pause.mode !== undefined && !(await server.pause.waitForEnd(client))) return NO_REPLY;
   if (client.isKilled) return NO_REPLY;
   server.routing.crossSlot.splitUnits++;
-  const unit = new SplitUnit(server, client, { name: nameOf(run), isReadOnly, sendsScripts: false });
+  const unit = new SplitUnit(server, client, isReadOnly);
   const risk = await server.slices.run(planLocks(server, unit, run));
   if (risk === 'known' && !isReadOnly) unit.locks.wanted.add(ESCALATION_LOCK);
   const script = new SplitScript(server, client, unit, run);
@@ -129,11 +99,6 @@ export class SplitScript {
   /** Its first write takes ESCALATION_LOCK, unless a deadlock is unlikely by then. */
   mayEscalate = false;
   #mayHaveWritten = false;
-  #expiryWaits = 0;
-  /** The keys that this attempt has used, by `nameOfKey`. */
-  readonly #used = new Set<string>();
-  /** For those whose PTTL is known: the earliest time at which they can expire. */
-  readonly #expiries = new Map<string, number>();
   /** Makes the reply of the last attempt, and publishes its messages. */
   #release: (() => Answer) | undefined;
 
@@ -147,12 +112,9 @@ export class SplitScript {
   /** Runs the script once. Resolves to the error that has stopped it, or to OK. A transaction passes its `thread`. */
   async attempt(thread?: ScriptThread): Promise<Answer> {
     const { executor, scripts } = this.#server;
-    const [client, run, progress] = [this.#client, this.#run, this.#unit.locks.script];
-    this.#used.clear();
-    this.#expiries.clear();
-    this.#expiryWaits = 0;
+    const [client, run] = [this.#client, this.#run];
     const outcome = await executor.runSplit(
-      { client, run, ask: (...question) => scripts.ask(client, ...question), call: this.#call, progress },
+      { client, run, ask: (...question) => scripts.ask(client, ...question), call: this.#call },
       thread,
     );
     if (outcome instanceof Failure) return this.failure(outcome);
@@ -170,44 +132,6 @@ export class SplitScript {
     return failedPartWay('script', error.text.replace(ROLLED_BACK, ''));
   }
 
-  /**
-   * No lock keeps a key from expiring, and an INCR after a successful EXISTS would create it without its expiry. So when a
-   * script first looks at a key that is about to expire, it waits for that, and looks again.
-   */
-  async #send(
-    command: Command,
-    args: readonly Uint8Array[],
-    asked: SplitCall,
-    name: string,
-  ): Promise<Received[] | Failure> {
-    const unit = this.#unit;
-    const isWatched = !unit.locks.isUnlocked && (this.#run.flags & NO_WRITES) === 0 && !this.#used.has(name);
-    if (isWatched) this.#used.add(name);
-    if (!isWatched || !looksAtKey(command, args)) return unit.call(command, args, asked);
-    const lock = lockOfKey(asked.database, args[0] as Uint8Array);
-    const requests: Words[] = [
-      ['pttl', args.slice(0, 1)],
-      [command.name, args],
-    ];
-    const askedAt = this.#server.elapsed();
-    const sent = await unit.send(
-      requests.map((request) => ({ lock, requests: [request] })),
-      asked,
-      mayWrite(command),
-    );
-    if (sent instanceof Failure) return sent;
-    const [ttl, reply] = sent as [Received, Received];
-    const leftMs = ttl instanceof Failure ? -1 : Number(Buffer.concat(ttl).toString('latin1', 1));
-    const isRepeatable = !mayWrite(command) || NOT_SET.some((text) => begins(reply, text));
-    if (!(leftMs >= 0)) return [reply];
-    if (leftMs >= EXPIRY_MARGIN_MS || !isRepeatable || ++this.#expiryWaits > EXPIRY_WAITS_MAX) {
-      this.#expiries.set(name, askedAt + leftMs);
-      return [reply];
-    }
-    await after(leftMs + 2);
-    return unit.call(command, args, asked);
-  }
-
   readonly #call = async (asked: SplitCall): Promise<Uint8Array | Failure> => {
     const { locks } = this.#unit;
     const command = commandById(asked.command) as Command;
@@ -217,16 +141,11 @@ export class SplitScript {
     const isFirstWrite = !locks.hasEffects && mayWrite(command);
     if (isFirstWrite && this.mayEscalate && lateScripts.riskOf(nameOf(this.#run)) !== 'unlikely')
       locks.wanted.add(ESCALATION_LOCK);
-    const name = nameOfKey(asked);
-    const expiresAt = this.#expiries.get(name);
-    const sent = await this.#send(command, args, asked, name);
+    const sent = await this.#unit.call(command, args, asked, ALWAYS);
     if (sent instanceof Failure) return sent;
     const reply = sent[0] as Received;
     const error = errorOf(reply);
     this.#mayHaveWritten ||= error === undefined ? mayWrite(command) : mayFailPartly(command, args, error);
-    const hasExpired = expiresAt !== undefined && this.#server.elapsed() >= expiresAt;
-    const unisolated = hasExpired ? this.#unit.loseIsolation('expiry') : undefined;
-    if (unisolated !== undefined) return unisolated;
     // As on one server, a script may catch the refusal of its first write for memory.
     const isFatal = (text: string): boolean =>
       isInterruption(text) && (this.#mayHaveWritten || !text.startsWith('OOM '));

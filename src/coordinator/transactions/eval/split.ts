@@ -6,29 +6,19 @@
  */
 import { setTimeout as after } from 'node:timers/promises';
 import { type Answer, type CommandContext, Pieces } from '../../../acceptor/clients/handler.js';
-import type { Command } from '../../../config/commands/table.js';
 import { PLACE_CROSS } from '../../../engine/layout/routes.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { Claim } from '../../partition/protocol/map.js';
 import { answerOf, errorOf, type Words } from '../../partition/routing/call.js';
 import { BEYOND_SLOT, IN_OTHER_BIN, STILL_MOVING } from '../../partition/routing/refusals.js';
-import { SCRIPT_MAX } from '../../partition/routing/single-forwarder.js';
 import { measure } from '../../request/measure.js';
-import type { ScriptParts } from '../scripts/scripts.js';
-import { byteString } from './eval.js';
+import { mayReach } from './may-reach.js';
 import { runSplit, type SplitParts } from './split-script.js';
 
 type Context = CommandContext<SplitParts>;
 
 /** The map may have yet to show a move. */
 const RETRY_MS = 10;
-
-/** Whether an EVAL, FCALL or the like may turn out to use other keys than it declares. */
-export function mayReach({ scripts }: ScriptParts, { name }: Command, [word]: readonly Uint8Array[]): boolean {
-  if (name.startsWith('fcall') || word === undefined || word.length > SCRIPT_MAX) return true;
-  const script = scripts.findScript(byteString(word), name.startsWith('evalsha'));
-  return script instanceof Failure || !scripts.keepsToDeclaredKeys(script.code);
-}
 
 function errorIn(answer: Answer): string {
   if (answer instanceof Failure) return answer.text;

@@ -1,33 +1,34 @@
 /**
- * WATCH and EXEC in a cluster of several groups. A transaction is queued here and runs where its keys are. A client
- * that watches another group's keys has a relay of its own until its EXEC, and that group keeps the watches.
+ * EXEC in a cluster of several groups. A transaction is queued here and runs where its keys are, on the relay that has its
+ * watches (watched.ts) if there is one.
  */
 
 import type { Client } from '../../../acceptor/clients/client.js';
 import type { Answer } from '../../../acceptor/clients/handler.js';
-import type { ClientParts } from '../../../acceptor/clients/parts.js';
-import { Watcher } from '../../../acceptor/clients/watcher.js';
+import type { Watcher } from '../../../acceptor/clients/watcher.js';
 import type { CommandQueue } from '../../../acceptor/connection/command-queue.js';
-import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import { type Command, subcommandByName } from '../../../config/commands/table.js';
 import { ROUTE_HERE, ROUTE_WAIT } from '../../../engine/layout/bins.js';
 import { COMMAND_LOCAL, COMMAND_WRITE } from '../../../engine/layout/command.js';
 import { PLACE_AWAY, PLACE_CROSS, PLACE_REACHING, PLACE_SLOT } from '../../../engine/layout/routes.js';
 import { readFrame } from '../../../rings/messages/frames.js';
-import { Failure, Raw } from '../../../rings/messages/value.js';
+import { Raw } from '../../../rings/messages/value.js';
+import { lockOfSlot } from '../../partition/locks/lock-id.js';
 import type { GroupId } from '../../partition/protocol/map.js';
-import { answerOf, begins, groupRequest, type Words } from '../../partition/routing/call.js';
+import { answerOf, groupRequest, type Words } from '../../partition/routing/call.js';
 import { BEYOND_SLOT } from '../../partition/routing/refusals.js';
 import type { ExclusiveRelay } from '../../partition/routing/relays.js';
 import { hasKeys, joinPlaces, type Request, routeOf } from '../../partition/routing/route-table.js';
 import type { Diversion, Plan } from '../../partition/routing/routing.js';
 import { mayWrite } from '../../partition/routing/single-forwarder.js';
-import type { ClusterParts } from '../../topology/parts.js';
+import { mayReach } from '../eval/may-reach.js';
 import { mayHaveLostRights } from './conditions.js';
+import type { TransactionParts } from './parts.js';
 import { detachQueue, execAbort, nullReply } from './state.js';
+import { endRemoteWatches, remoteWatches, watchedLocks } from './watched.js';
 
-type Parts = RequestParts & ClientParts & ClusterParts;
+type Parts = TransactionParts;
 
 /** A queue up to this size is encoded in one step. */
 const SHORT_BYTES = 64 * 1024;
@@ -39,63 +40,6 @@ interface Queued {
 
 /** Commands without keys whose result does not depend on the node or the connection that runs them. */
 const PORTABLE: readonly string[] = ['publish', 'spublish', 'unwatch', 'time'];
-
-/** The slot, or else the database, of a plain client's watched keys. */
-const HOMES = new WeakMap<Watcher, { readonly database: number; readonly slot: number }>();
-/** The relay to the group that has the watches, if that is another group. */
-const REMOTE = new WeakMap<Watcher, ExclusiveRelay & { readonly group: GroupId }>();
-
-export function divertWatch(server: Parts, client: Client, command: Command, request: Request): Diversion {
-  const { routing, acceptor } = server;
-  const { connection } = client;
-  if (connection.queue !== undefined) return undefined;
-  const database = acceptor.records.database(connection);
-  const diverted = routing.carryOut(connection, () => {
-    const place = routing.table.locate(command, request, database);
-    if (routing.table.isCross(place)) return routing.crossSlot.refuse(client);
-    if (routing.isDivided && !routing.isRedirected(connection)) {
-      client.watcher ??= new Watcher();
-      if (!isAtHome(server, client.watcher, database, place)) return routing.crossSlot.refuse(client);
-      HOMES.set(client.watcher, { database, slot: place & PLACE_SLOT });
-    }
-    return routing.planFor(connection, place, (group) => watchElsewhere(server, client, group, request.args));
-  });
-  // A pipelined EXEC must not run unguarded. A client that gets MOVED starts over at the other node.
-  const guard = <T>(answer: T): T => {
-    if (!(answer instanceof Failure) || answer.text.startsWith('MOVED')) return answer;
-    client.watcher ??= new Watcher();
-    client.watcher.isWritten = true;
-    return answer;
-  };
-  return diverted instanceof Promise ? diverted.then(guard) : guard(diverted);
-}
-
-function isAtHome({ routing }: Parts, watcher: Watcher | undefined, database: number, place: number): boolean {
-  const home = watcher && routing.table.hasSlotRules ? HOMES.get(watcher) : undefined;
-  return home === undefined || (home.database === database && home.slot === (place & PLACE_SLOT));
-}
-
-async function watchElsewhere(
-  { routing }: Parts,
-  client: Client,
-  group: GroupId,
-  keys: Queued['args'],
-): Promise<Answer> {
-  const { connection } = client;
-  const watcher = client.watcher ?? new Watcher();
-  const remote = REMOTE.get(watcher) ?? {
-    ...routing.singles.relays.exclusive(group, connection, connection.user),
-    group,
-  };
-  client.watcher = watcher;
-  REMOTE.set(watcher, remote);
-  remote.relay.isPinned = true;
-  watcher.onClear = remote.end;
-  const reply = await routing.singles.ask(remote.relay, connection, [['watch', keys]], { writes: false });
-  if (!begins(reply, '+')) watcher.isWritten = true;
-  if (client.isGone) remote.end();
-  return answerOf(reply);
-}
 
 /** Whether the transaction certainly may run here. */
 export function staysHere({ routing, acceptor }: Parts, { connection, watcher }: Client, queue: CommandQueue): boolean {
@@ -176,14 +120,18 @@ function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
   const database = acceptor.records.database(connection);
   const { place, keyless } = locateAll(server, queue, database);
   const isRedirected = routing.isRedirected(connection);
-  const remote = watcher && REMOTE.get(watcher);
-  const hasHome = place !== 0 || (watcher !== undefined && HOMES.has(watcher));
+  const [remote] = remoteWatches(watcher);
+  const watched = watchedLocks(watcher);
+  const hasHome = place !== 0 || watched.size !== 0;
   const odd = [...keyless].find((command) => !isAllowed(command, hasHome, isRedirected));
   const isWide = odd !== undefined || (place & PLACE_CROSS) !== 0;
-  if (isWide && watcher === undefined && routing.crossSlot.splits(client)) return BEYOND_SLOT;
+  const slots = watched.size + Number(place !== 0 && !watched.has(lockOfSlot(database, place & PLACE_SLOT)));
+  const leavesWatched = routing.table.hasSlotRules && slots > 1;
+  // The atomic attempt of a script that turns out to need further slots would use up the watches.
+  const mayLeaveWatched = (): boolean => watcher !== undefined && hasReachingScript(server, queue);
+  if (routing.crossSlot.splits(client) && (isWide || leavesWatched || mayLeaveWatched())) return BEYOND_SLOT;
   if (odd !== undefined) return execAbort(`'${odd.name}' is not allowed in this transaction in a partitioned cluster`);
-  if (routing.table.isCross(place) || (place !== 0 && !isAtHome(server, watcher, database, place)))
-    return routing.crossSlot.refuse(client);
+  if (routing.table.isCross(place) || (place !== 0 && leavesWatched)) return routing.crossSlot.refuse(client);
   if (watcher !== undefined && isSpoiled(server, watcher, place))
     return async () => new Raw(Buffer.from(nullReply(server, client)));
   if (remote !== undefined) return () => execElsewhere(server, client, queue, remote);
@@ -196,6 +144,14 @@ function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
       ? execPipelined(server, client, queue, group)
       : execElsewhere(server, client, queue, routing.singles.relays.exclusive(group, connection, connection.user));
   });
+}
+
+function hasReachingScript(server: Parts, queue: CommandQueue): boolean {
+  return [...queue.frames()].some(
+    (frame) =>
+      runsScript(queue.commandOf(frame)) &&
+      mayReach(server, queue.commandOf(frame), readQueued(server, queue, frame).args),
+  );
 }
 
 /**
@@ -213,12 +169,13 @@ function isAllowed(command: Command, hasKeys: boolean, isRedirected: boolean): b
 /** Whether a watched key has changed, or has changed its group. */
 function isSpoiled({ routing: { table } }: Parts, watcher: Watcher, place: number): boolean {
   if (watcher.isWritten) return true;
-  const remote = REMOTE.get(watcher);
+  const [remote, other] = remoteWatches(watcher);
   if (remote === undefined) {
-    const isSplit = watcher.keys.length !== 0 && (place & PLACE_AWAY) !== 0 && HOMES.has(watcher);
+    const isSplit = watcher.keys.length !== 0 && (place & PLACE_AWAY) !== 0 && watchedLocks(watcher).size !== 0;
     return isSplit || watcher.keys.some(({ database, key }) => table.routeOfKey(database, key) !== ROUTE_HERE);
   }
   return (
+    other !== undefined ||
     remote.relay.isClosed ||
     !remote.fits() ||
     watcher.keys.length !== 0 ||
@@ -261,13 +218,12 @@ async function execElsewhere(
   { relay, end }: ExclusiveRelay,
 ): Promise<Answer> {
   const { singles } = server.routing;
+  const { watcher } = client;
   const how = { writes: false, count: queue.length + 2 };
   await singles.afterEarlier(client.connection);
   const reply = await singles.ask(relay, client.connection, requestsOf(server, client, queue, how), how);
-  // EXEC has ended the watches at the other node too.
-  relay.isPinned = false;
-  if (client.watcher !== undefined) client.watcher.onClear = undefined;
-  end();
+  if (watcher !== undefined && remoteWatches(watcher).length !== 0) endRemoteWatches(watcher);
+  else if (!relay.isPinned) end();
   return answerOf(reply);
 }
 

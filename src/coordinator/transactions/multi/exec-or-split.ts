@@ -10,7 +10,8 @@ import { runsScript } from '../../../config/commands/queueing.js';
 import { COMMAND_UNIT } from '../../../engine/layout/command.js';
 import type { Words } from '../../partition/routing/call.js';
 import { BEYOND_SLOT } from '../../partition/routing/refusals.js';
-import { followConfined, mayReach } from '../eval/split.js';
+import { mayReach } from '../eval/may-reach.js';
+import { followConfined } from '../eval/split.js';
 import { mayHaveLostRights } from './conditions.js';
 import type { TransactionParts } from './parts.js';
 import { copyQueue } from './queued-command.js';
@@ -25,14 +26,18 @@ export function* execOrSplit<Parts extends TransactionParts>(
   atomically: () => Work<Answer>,
 ): Work<Answer> {
   const { server, client, connection } = context;
+  const isWatched = client.watcher !== undefined;
   const isSuspect = mayHaveLostRights(server, connection, queue);
   let commands = queue.has(COMMAND_UNIT) ? yield* copyQueue(server, queue) : undefined;
   const scripts = commands?.filter(({ command }) => runsScript(command)) ?? [];
   const isUncertain = scripts.some(({ command, args }) => mayReach(server, command, args));
   if (isUncertain) yield* settled(server.routing.runAlone(connection));
   const first = yield* atomically();
-  if (!isUncertain && first !== BEYOND_SLOT) return first;
+  if (first !== BEYOND_SLOT && (!isUncertain || isWatched)) return first;
   commands ??= yield* copyQueue(server, queue);
+  // The split transaction takes the watches along.
+  const watcher = first === BEYOND_SLOT ? client.watcher : undefined;
+  if (watcher !== undefined) client.watcher = undefined;
   if (connection.queue === queue) discardTransaction(server, client);
   const requests = (): Words[] => [
     ['multi', []],
@@ -44,5 +49,9 @@ export function* execOrSplit<Parts extends TransactionParts>(
     ? yield* settled(followConfined(context, first, hasNoKeys ? requests : undefined))
     : undefined;
   if (answer !== undefined) return answer;
-  return yield* new SplitTransaction(context, handlers, commands).run(isSuspect);
+  try {
+    return yield* new SplitTransaction(context, handlers, commands, watcher).run(isSuspect);
+  } finally {
+    if (watcher !== undefined) server.watches.clear(watcher);
+  }
 }

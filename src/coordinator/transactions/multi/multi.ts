@@ -79,7 +79,7 @@ function* routeAndRun<Parts extends TransactionParts>(
   handlers: Handlers<Parts>,
 ): Work<Answer> {
   const { server, client } = context;
-  const isSplittable = client.watcher === undefined && !queue.hasFailed;
+  const isSplittable = !queue.hasFailed;
   // This turns true at the cluster's first move, which may begin while the transaction waits.
   const maySplit = (): boolean => isSplittable && server.routing.crossSlot.splits(client);
   const answer = yield* routeAndAdmit(context, queue, maySplit);

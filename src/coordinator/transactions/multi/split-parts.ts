@@ -3,21 +3,20 @@
  * *series* is the same commands for many keys, and is one step.
  */
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
-import { isWord } from '../../../config/commands/find-keys.js';
+import { latin1 } from '../../../config/commands/ascii.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import { NO_SLOT, slotOfRequest } from '../../../config/commands/request-slot.js';
-import type { Words } from '../../partition/routing/call.js';
+import { lockOfSlot } from '../../partition/locks/lock-id.js';
 import { MAY_REACH } from '../../partition/routing/refusals.js';
 import { hasKeys } from '../../partition/routing/route-table.js';
 import { mayWrite, SHARED_MAX } from '../../partition/routing/single-forwarder.js';
+import { ALWAYS, keysOf, NEVER, type SlotStep } from '../split/unit.js';
 import type { QueuedCommand } from './queued-command.js';
 
 /** Fewer like parts may depend on their order, as a value and the flag that announces it do. */
 const SERIES_MIN = 5;
 /** A word counts for this many bytes more than it has, which bounds the words that are encoded in one step. */
 const WORD_BYTES = 128;
-const OVERWRITES: readonly string[] = ['setex', 'psetex', 'del', 'unlink'];
-const EXPIRY_OPTIONS: readonly string[] = ['ex', 'px', 'exat', 'pxat'];
 
 export interface Part {
   readonly commands: QueuedCommand[];
@@ -26,47 +25,71 @@ export interface Part {
   /** The names of its commands. */
   names: string;
   bytes: number;
-  /** The part may use a shared relay: it never takes long, and uses only keys that this node has checked. */
+  /** The part may join a series: it never takes long, and uses only the keys that it names. */
   isPlain: boolean;
+  readonly keys: Uint8Array[];
+  /** The index of the last earlier part that has one of its keys, or -1. */
+  follows: number;
+  /** Whether a later part may use one of its keys. */
+  isReused: SlotStep['isReused'];
 }
 
-export function* partsOf(commands: readonly QueuedCommand[], database: number): Steps<Part[]> {
+/** `isLast`: no further commands of the transaction follow these. */
+export function* partsOf(commands: readonly QueuedCommand[], database: number, isLast: boolean): Steps<Part[]> {
   const parts: Part[] = [];
+  const lastUses = new Map<string, number>();
+  let reachesAny = !isLast;
   for (const queued of commands) {
     const { command, args } = queued;
     const keyed = hasKeys(command) && !runsScript(command);
     const slot = keyed ? (database === 0 ? slotOfRequest(command, args) : 0) : NO_SLOT;
     if (slot < 0 || slot !== parts.at(-1)?.slot)
-      parts.push({ commands: [], slot, names: '', bytes: 0, isPlain: slot >= 0 });
+      parts.push({
+        commands: [],
+        slot,
+        names: '',
+        bytes: 0,
+        isPlain: slot >= 0,
+        keys: [],
+        follows: -1,
+        isReused: NEVER,
+      });
     const part = parts.at(-1) as Part;
     part.commands.push(queued);
     part.names += `${command.name} `;
     part.bytes += args.reduce((sum, { length }) => sum + length + WORD_BYTES, 0);
     part.isPlain &&= command.place === 'shard' && !MAY_REACH.includes(command.name) && part.bytes <= SHARED_MAX;
+    reachesAny ||= runsScript(command);
+    for (const key of keysOf(command, args)) noteKey(parts, lastUses, key);
     yield;
   }
+  for (const part of reachesAny ? parts : []) part.isReused = ALWAYS;
   return parts;
+}
+
+/** Adds a key to the last part. `lastUses` has the index of the last part with each key. */
+function noteKey(parts: readonly Part[], lastUses: Map<string, number>, key: Uint8Array): void {
+  const part = parts.at(-1) as Part;
+  const name = latin1(key);
+  const index = lastUses.get(name) ?? -1;
+  const earlier = parts[index];
+  if (earlier !== undefined && earlier !== part) {
+    earlier.isReused = ALWAYS;
+    part.follows = Math.max(part.follows, index);
+  }
+  lastUses.set(name, parts.length - 1);
+  part.keys.push(key);
 }
 
 /** The series that begins at `from`, or else that one part. */
 export function nextParts(parts: readonly Part[], from: number): Part[] {
-  const isLike = (part: Part | undefined): boolean => part?.isPlain === true && part.names === parts[from]?.names;
+  // A step must learn from the earlier ones when its keys expire (split/lifetimes.ts).
+  const isLike = (part: Part | undefined): boolean =>
+    part?.isPlain === true && part.names === parts[from]?.names && part.follows < from;
   let end = from;
   for (let bytes = 0; isLike(parts[end]) && (bytes < SHARED_MAX || end - from < SERIES_MIN); end++)
     bytes += (parts[end] as Part).bytes;
   return parts.slice(from, end - from < SERIES_MIN ? from + 1 : end);
-}
-
-/** Whether the command sets or deletes its keys, whatever they hold. */
-function overwrites({ command: { name }, args }: QueuedCommand): boolean {
-  if (name !== 'set') return OVERWRITES.includes(name);
-  return args.length === 2 || (args.length === 4 && EXPIRY_OPTIONS.some((option) => isWord(args[2], option)));
-}
-
-/** Whether the commands stand for one MSET or DEL. Libraries fill caches so, and locks would make them take turns. */
-export function isBatch(commands: readonly QueuedCommand[]): boolean {
-  const [first] = commands;
-  return commands.length >= SERIES_MIN && commands.every((one) => one.command === first?.command && overwrites(one));
 }
 
 /**
@@ -79,7 +102,13 @@ export const isWrapped = ({ commands, slot }: Part): boolean =>
 
 export const writes = ({ commands }: Part): boolean => commands.some(({ command }) => mayWrite(command));
 
-export function requestsOf(part: Part): Words[] {
-  const requests = part.commands.map(({ command, args }): Words => [command.name, args]);
-  return isWrapped(part) ? [['multi', []], ...requests, ['exec', []]] : requests;
+export function stepOf(part: Part, database: number): SlotStep {
+  const { slot, commands, keys, isReused } = part;
+  return {
+    lock: lockOfSlot(database, slot),
+    commands: commands.map(({ command, args }) => [command.name, args]),
+    isTransaction: isWrapped(part),
+    keys,
+    isReused,
+  };
 }

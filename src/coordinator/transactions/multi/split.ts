@@ -1,8 +1,7 @@
 /**
  * Runs a transaction as its steps (split-parts.ts), for `cluster-cross-slot split`. Each has ended before the next begins.
  *
- * Next: eval/split-unit.ts, which locks the slots. A batch of SETs or DELs takes `scatter` in
- * partition/routing/single-forwarder.ts instead.
+ * Next: split/unit.ts, which locks the slots.
  */
 
 import {
@@ -12,40 +11,34 @@ import {
   NO_REPLY,
   Pieces,
 } from '../../../acceptor/clients/handler.js';
+import type { Watcher } from '../../../acceptor/clients/watcher.js';
 import { runWork, settled, type Work } from '../../../acceptor/scheduling/work.js';
 import { takeBytes } from '../../../acceptor/shards/reference.js';
 import { runsScript } from '../../../config/commands/queueing.js';
-import { ROUTE_ELSEWHERE } from '../../../engine/layout/bins.js';
-import { Failure } from '../../../rings/messages/value.js';
+import { Failure, Raw } from '../../../rings/messages/value.js';
 import type { Dialect } from '../../partition/locks/channel.js';
 import { START_OVER } from '../../partition/locks/lock-client.js';
-import { ESCALATION_LOCK, lockOfSlot, locksOfRequest } from '../../partition/locks/lock-id.js';
+import { ESCALATION_LOCK, lockOfKey, locksOfRequest } from '../../partition/locks/lock-id.js';
 import type { NodeLocks } from '../../partition/locks/node-locks.js';
-import { errorOf, type GroupRequest, groupRequest, type Received, type Words } from '../../partition/routing/call.js';
+import { errorOf, type Received } from '../../partition/routing/call.js';
 import { BEYOND_SLOT } from '../../partition/routing/refusals.js';
 import { hasKeys } from '../../partition/routing/route-table.js';
-import { awaitsForwarded } from '../../partition/routing/send-window.js';
 import { mayWrite } from '../../partition/routing/single-forwarder.js';
 import { encodeAnswer } from '../../request/measure.js';
-import { mayReach } from '../eval/split.js';
-import {
-  failedPartWay,
-  isInterruption,
-  mayFailPartly,
-  planLocks,
-  prepareSplit,
-  SplitScript,
-} from '../eval/split-script.js';
-import { SplitUnit } from '../eval/split-unit.js';
-import { coversDatabase } from '../runner/reach.js';
+import { mayReach } from '../eval/may-reach.js';
+import { mayFailPartly, planLocks, prepareSplit, SplitScript } from '../eval/split-script.js';
 import { nameOf } from '../scripts/needs.js';
 import type { ScriptParts } from '../scripts/scripts.js';
 import type { ScriptThread } from '../scripts/threads/thread.js';
+import { dialectOf } from '../split/command.js';
+import { failedPartWay, isInterruption } from '../split/errors.js';
+import { ALWAYS, keysOf, locksOfCall, type SlotStep, SplitUnit } from '../split/unit.js';
 import { runLocal } from './local-commands.js';
 import type { TransactionParts } from './parts.js';
 import { checkAgain, prepareScript, type QueuedCommand } from './queued-command.js';
-import { isBatch, isWrapped, nextParts, type Part, partsOf, requestsOf, writes } from './split-parts.js';
-import { execAbort } from './state.js';
+import { isWrapped, nextParts, type Part, partsOf, stepOf, writes } from './split-parts.js';
+import { execAbort, nullReply } from './state.js';
+import { areUnchanged, watchedLocks } from './watched.js';
 
 const isOnAcceptor = ({ command }: QueuedCommand): boolean => command.place === 'acceptor' && !hasKeys(command);
 
@@ -63,33 +56,43 @@ function selectedBy({ command, words }: QueuedCommand, databases: number): numbe
   return isValid ? Number(words[0]) : undefined;
 }
 
-/** Whether the command runs a script that is not certain to keep to one slot. */
-function* maySplitScript(server: ScriptParts, { command, args }: QueuedCommand, database: number): Work<boolean> {
+/** A channel checks no ACL rules, so only this node can run the scripts of a user who has any. */
+const isRestricted = ({ connection }: CommandContext): boolean => connection.user?.isUnrestricted === false;
+
+/** Whether the command runs a script that is not certain to run as one step. */
+function* maySplitScript(
+  context: CommandContext<ScriptParts>,
+  { command, args }: QueuedCommand,
+  database: number,
+): Work<boolean> {
   if (!runsScript(command)) return false;
-  return mayReach(server, command, args) || (yield* locksOfRequest(database, command, args)).size !== 1;
+  if (isRestricted(context) || mayReach(context.server, command, args)) return true;
+  return (yield* locksOfRequest(database, command, args)).size !== 1;
 }
 
 export class SplitTransaction<Parts extends TransactionParts> {
   readonly #context: CommandContext<Parts>;
   readonly #handlers: Handlers<Parts>;
   readonly #commands: readonly QueuedCommand[];
-  readonly #isBatch: boolean;
+  readonly #watcher: Watcher | undefined;
   readonly #unit: SplitUnit;
   /** Set if one of its scripts may be split. */
   #thread: ScriptThread | undefined;
   #reply: Buffer[] = [];
   #mayHaveWritten = false;
+  #hasUsedWatches = false;
 
-  constructor(context: CommandContext<Parts>, handlers: Handlers<Parts>, commands: readonly QueuedCommand[]) {
+  constructor(
+    context: CommandContext<Parts>,
+    handlers: Handlers<Parts>,
+    commands: readonly QueuedCommand[],
+    watcher: Watcher | undefined,
+  ) {
     this.#context = context;
     this.#handlers = handlers;
     this.#commands = commands;
-    this.#isBatch = !context.server.config.current.clusterCrossSlotStrict && isBatch(commands);
-    this.#unit = new SplitUnit(context.server, context.client, {
-      name: 'transaction',
-      isReadOnly: !commands.some(({ command }) => mayWrite(command)),
-      sendsScripts: commands.some(({ command }) => runsScript(command)),
-    });
+    this.#watcher = watcher;
+    this.#unit = new SplitUnit(context.server, context.client, !commands.some(({ command }) => mayWrite(command)));
   }
 
   /** Returns EXEC's reply. `isSuspect`: the user's rules may have changed since the commands were queued. */
@@ -99,19 +102,10 @@ export class SplitTransaction<Parts extends TransactionParts> {
       const refusal = yield* checkAgain(server, client, queued);
       if (refusal !== undefined) return execAbort(refusal.text);
     }
-    // If isolation is required, a command on all keys is refused now, and not after earlier steps have written.
-    const coversAll = this.#commands.some(({ command }) => coversDatabase(command));
-    const refusal = coversAll || this.#isBatch ? this.#unit.loseIsolation(coversAll ? 'all keys' : 'batch') : undefined;
-    if (refusal !== undefined) return refusal;
     server.routing.crossSlot.splitUnits++;
-    if (!this.#isBatch) yield* settled(server.routing.runAlone(connection));
+    yield* settled(server.routing.runAlone(connection));
     connection.command.setDiverted(true);
-    if (!this.#isBatch) return yield* this.#runLocked();
-    try {
-      return yield* this.#attempt();
-    } finally {
-      this.#unit.close();
-    }
+    return yield* this.#runLocked();
   }
 
   *#runLocked(): Work<Answer> {
@@ -137,8 +131,7 @@ export class SplitTransaction<Parts extends TransactionParts> {
   }
 
   /**
-   * The thread comes before the first lock. A holder that waited for one would lose its isolation after a second, and
-   * the transactions on the threads may be waiting for its locks.
+   * The thread comes before the first lock, because the transactions on the threads may be waiting for that lock.
    */
   async #withThread(run: () => Promise<Answer>): Promise<Answer> {
     const { nestedThreads } = this.#context.server.executor;
@@ -155,6 +148,7 @@ export class SplitTransaction<Parts extends TransactionParts> {
     const { server, client, connection } = this.#context;
     const { wanted } = this.#unit.locks;
     const watched = new Set<string>();
+    for (const lock of watchedLocks(this.#watcher)) wanted.add(lock);
     let needsThread = false;
     let database = server.acceptor.records.database(connection);
     for (const queued of this.#commands) {
@@ -164,8 +158,8 @@ export class SplitTransaction<Parts extends TransactionParts> {
         const risk = yield* planLocks(server, this.#unit, { ...run, database });
         if (risk !== 'none') watched.add(nameOf(run));
         if (risk === 'known' || risk === 'unknown') wanted.add(ESCALATION_LOCK);
-      } else if (hasKeys(command)) for (const lock of yield* locksOfRequest(database, command, args)) wanted.add(lock);
-      needsThread ||= yield* maySplitScript(server, queued, database);
+      } else for (const lock of yield* settled(locksOfCall(server, command, args, database))) wanted.add(lock);
+      needsThread ||= yield* maySplitScript(this.#context, queued, database);
       database = selectedBy(queued, server.config.current.databases) ?? database;
       yield;
     }
@@ -174,15 +168,42 @@ export class SplitTransaction<Parts extends TransactionParts> {
 
   *#attempt(): Work<Answer> {
     const commands = this.#commands;
+    const stop = this.#watcher && (yield* settled(this.#checkWatches(this.#watcher)));
+    if (stop !== undefined) return stop;
     this.#reply = [Buffer.from(`*${commands.length}\r\n`)];
     // A SELECT changes the slots of the commands after it.
     for (let from = 0, end = 0; from < commands.length; from = end) {
       do end++;
       while (end < commands.length && commands[end - 1]?.command.name !== 'select');
-      const error = yield* this.#runAll(commands.slice(from, end));
+      const error = yield* this.#runAll(commands.slice(from, end), end === commands.length);
       if (error !== undefined) return this.#failure(error);
     }
     return new Pieces(this.#reply);
+  }
+
+  /** Takes the locks. Resolves to undefined if no watched key has changed, and otherwise to the attempt's answer. */
+  async #checkWatches(watcher: Watcher): Promise<Answer | undefined> {
+    const { server, client } = this.#context;
+    const dialect = this.#dialect;
+    const aborted = new Raw(Buffer.from(nullReply(server, client)));
+    // An attempt that has started over has been without its locks since the check.
+    if (this.#hasUsedWatches) return aborted;
+    // The unit learns when the watched keys expire, so that none does between the check and its step.
+    const locks = watchedLocks(watcher);
+    const steps = this.#commands
+      .flatMap(({ command, args }) => keysOf(command, args))
+      .map((key): SlotStep => {
+        const lock = lockOfKey(dialect.database, key);
+        return { lock, commands: [['ping', []]], isTransaction: false, keys: [key], isReused: ALWAYS };
+      });
+    const sent = await this.#unit.send(
+      steps.filter(({ lock }) => locks.has(lock)),
+      dialect,
+      false,
+    );
+    if (sent instanceof Failure) return sent;
+    this.#hasUsedWatches = true;
+    return (await areUnchanged(server, client, watcher)) ? undefined : aborted;
   }
 
   #failure(error: Failure): Failure {
@@ -190,24 +211,18 @@ export class SplitTransaction<Parts extends TransactionParts> {
   }
 
   /** Returns the error that has stopped it, if any. */
-  *#runAll(commands: readonly QueuedCommand[]): Work<Failure | undefined> {
+  *#runAll(commands: readonly QueuedCommand[], isLast: boolean): Work<Failure | undefined> {
     const { server, client, connection } = this.#context;
-    const parts = yield* partsOf(commands, server.acceptor.records.database(connection));
+    const parts = yield* partsOf(commands, server.acceptor.records.database(connection), isLast);
     for (let from = 0; from < parts.length;) {
       const next = nextParts(parts, from);
       const part = next[0] as Part;
       from += next.length;
-      // This node's parts of a batch run on another connection, so they would overtake the client's requests in the log.
-      if (awaitsForwarded(connection) || !connection.isDoneHere || !part.isPlain)
-        yield* settled(server.routing.singles.afterEarlier(connection));
       for (const { command, args } of next.flatMap((one) => one.commands))
         server.routing.singles.forbidCaching(client, command, args);
       const error = isOnAcceptor(part.commands[0] as QueuedCommand)
         ? yield* this.#runHere(part.commands[0] as QueuedCommand)
-        : this.#take(
-            next,
-            yield* settled(this.#isBatch ? this.#scatter(next, from === parts.length) : this.#send(next)),
-          );
+        : this.#take(next, yield* settled(this.#send(next)));
       if (error !== undefined) return error;
     }
     return undefined;
@@ -225,19 +240,17 @@ export class SplitTransaction<Parts extends TransactionParts> {
   }
 
   get #dialect(): Dialect {
-    const { server, connection } = this.#context;
-    const { records } = server.acceptor;
-    return { database: records.database(connection), protocol: records.protocol(connection) };
+    return dialectOf(this.#context);
   }
 
   /** Resolves to the reply of each part, or to the error that has kept them from being sent. */
   #send(parts: readonly Part[]): Promise<Received[] | Failure> {
     const dialect = this.#dialect;
-    const { slot, commands } = parts[0] as Part;
+    const { slot, commands, isReused } = parts[0] as Part;
     const queued = commands[0] as QueuedCommand;
     if (runsScript(queued.command)) return this.#runScript(queued);
-    if (slot < 0) return this.#unit.call(queued.command, queued.args, dialect);
-    const steps = parts.map((part) => ({ lock: lockOfSlot(dialect.database, part.slot), requests: requestsOf(part) }));
+    if (slot < 0) return this.#unit.call(queued.command, queued.args, dialect, isReused);
+    const steps = parts.map((part) => stepOf(part, dialect.database));
     return this.#unit.send(steps, dialect, parts.some(writes));
   }
 
@@ -247,14 +260,13 @@ export class SplitTransaction<Parts extends TransactionParts> {
     const { command, args } = queued;
     const dialect = this.#dialect;
     const unit = this.#unit;
-    if (unit.locks.isUnlocked)
-      return (await unit.sendUnlocked([[[command.name, args]]], dialect)).map(wrapUnlessInterrupted);
     const [lock, other] = await server.slices.run(locksOfRequest(dialect.database, command, args));
     // A group that has all keys does not confine a script.
     const isConfined = server.routing.table.hasSlotRules || !mayReach(server, command, args);
-    if (lock !== undefined && other === undefined && isConfined) {
-      const requests: Words[] = [['multi', []], server.routing.singles.withSource(command, args), ['exec', []]];
-      const sent = await unit.send([{ lock, requests }], dialect, mayWrite(command));
+    if (lock !== undefined && other === undefined && isConfined && !isRestricted(this.#context)) {
+      const commands = [server.routing.singles.withSource(command, args)];
+      const step = { lock, commands, isTransaction: true, keys: keysOf(command, args), isReused: ALWAYS };
+      const sent = await unit.send([step], dialect, mayWrite(command));
       if (sent instanceof Failure || errorOf(sent[0] as Received) !== BEYOND_SLOT.text) return sent;
     }
     const run = await prepareSplit(server, client, queued);
@@ -267,24 +279,6 @@ export class SplitTransaction<Parts extends TransactionParts> {
     if (locked instanceof Failure) return locked;
     if (outcome instanceof Failure) return [wrapUnlessInterrupted(outcome)];
     return [[ONE_REPLY, ...encodeAnswer(server, connection, script.finish(outcome)).map(takeBytes)]];
-  }
-
-  /** Sends parts of a batch like the shares of an MSET. After the last, the client's next request may follow at once. */
-  async #scatter(parts: readonly Part[], isLast: boolean): Promise<Received[]> {
-    const { server, client, connection } = this.#context;
-    const { table, singles } = server.routing;
-    const dialect = this.#dialect;
-    const outgoing: GroupRequest[] = [];
-    const others: Words[][] = [];
-    const places = parts.map((part) => {
-      const route = part.isPlain ? table.routeOfSlot(dialect.database, part.slot) : 0;
-      if (route < ROUTE_ELSEWHERE) return { isSent: false, at: others.push(requestsOf(part)) - 1 };
-      return { isSent: true, at: outgoing.push(groupRequest(table.ownerOf(route), requestsOf(part), true)) - 1 };
-    });
-    const runOthers = (): Received[] | Promise<Received[]> =>
-      others.length === 0 ? [] : this.#unit.sendUnlocked(others, dialect);
-    const [sent, own] = await singles.scatter(connection, outgoing, runOthers, isLast && !client.isSubscribed);
-    return places.map(({ isSent, at }) => (isSent ? sent : own)[at] as Received);
   }
 
   /** Adds the parts' replies to that of EXEC. Returns the first error that is not a command's own. */

@@ -1,5 +1,6 @@
 /** WATCH. It locks the keys' shards like a transaction, and so has its place in the order of requests. */
 
+import type { Client } from '../../../acceptor/clients/client.js';
 import type { Answer, CommandContext } from '../../../acceptor/clients/handler.js';
 import { Watcher } from '../../../acceptor/clients/watcher.js';
 import { outcomeOf, runWork, settled, type Work } from '../../../acceptor/scheduling/work.js';
@@ -56,5 +57,22 @@ function watchSome(
     client.isGone || keys.every((key) => watches.add(watcher, database, key, session.nowMs)) ? DONE : AGAIN;
   return outcomeOf((done) => {
     units.submit({ client, shards, run, end: (error) => done(error === undefined ? error : new Failure(error)) });
+  });
+}
+
+/** Whether none of the watched keys of this node's group has changed, by all writes that have been answered anywhere. */
+export async function areUnchangedHere(server: TransactionParts, client: Client, watcher: Watcher): Promise<boolean> {
+  const { watches, units, replication } = server;
+  if (watcher.keys.length === 0) return !watcher.isWritten;
+  const [confirmed] = await Promise.allSettled([replication()?.confirmed()]);
+  if (confirmed.status === 'rejected') return false;
+  let isUnchanged = false;
+  const run = ({ session }: Execution): Progress => {
+    if (watcher.keys.some((one) => watches.isUnsettled(one))) return AGAIN;
+    isUnchanged = !watcher.keys.some((one) => watches.hasChanged(one, session.nowMs));
+    return DONE;
+  };
+  return new Promise((resolve) => {
+    units.submit({ client, shards: watcher.shards, run, end: (error) => resolve(error === undefined && isUnchanged) });
   });
 }

@@ -8,6 +8,7 @@ import type { Command } from '../../../config/commands/table.js';
 import { TEXTS } from '../../../config/commands/texts.js';
 import { LuaError, type LuaTable, type LuaValue, step } from '../../lua/index.js';
 import { readsIndex } from '../../search/reads.js';
+import { Abort } from '../session/abort.js';
 import type { Reply } from '../session/contract.js';
 import type { Recording } from '../session/recording.js';
 import type { Session } from '../session/session.js';
@@ -130,7 +131,7 @@ export class Calls {
     this.#confinement?.check(this.session, command, words.slice(first).map(String));
     if (coversDatabase && (this.run.flags & UNDIVIDED) !== 0) abortIfAnyMoved(this.session);
     if (coversDatabase && (this.run.flags & EXPECTS_ALL) !== 0 && seesOnlyPart(this.session, command))
-      this.effects.notePartial();
+      throw new Abort('all keys');
   }
 
   /** `redis.acl_check_cmd` */

@@ -16,7 +16,6 @@ export class Effects {
   readonly list: Effect[] = [];
   readonly #counts: Count[] = [];
   #reportBytes = 0;
-  #isPartial = false;
 
   publish(isShard: boolean, channel: string, message: string): void {
     this.#charge(channel.length + message.length);
@@ -34,11 +33,6 @@ export class Effects {
 
   deny(denial: Denial): void {
     this.#report({ kind: 'denial', denial }, [denial.object, denial.error]);
-  }
-
-  notePartial(): void {
-    if (!this.#isPartial) this.list.push({ kind: 'partial' });
-    this.#isPartial = true;
   }
 
   /** Counts a call for the statistics, which need only the code of its error. */

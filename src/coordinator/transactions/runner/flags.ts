@@ -10,7 +10,7 @@ export const UNDECLARED = 32;
 export const COMPILE_ONLY = 64;
 /** In a partitioned cluster: the run is aborted at a call that reaches beyond one slot (reach.ts). */
 export const CONFINED = 128;
-/** Its client takes the node for the whole cluster, so a call that covers only this group is reported. */
+/** Its client takes the node for the whole cluster, so the run is aborted at a call that would cover only this group. */
 export const EXPECTS_ALL = 256;
 /** It was routed while its group had all keys, so the run is aborted at a call that misses any (reach.ts). */
 export const UNDIVIDED = 512;

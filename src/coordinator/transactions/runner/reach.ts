@@ -16,11 +16,13 @@ import type { ScriptRun } from './run.js';
 /** Whether it is an engine command on whole databases, such as SCAN. */
 export const coversDatabase = ({ keys, place }: Command): boolean => keys.length === 0 && place === 'shard';
 
+export const coversEveryDatabase = ({ name }: Command): boolean => name === 'flushall' || name === 'swapdb';
+
 const ownsBin = ({ engines }: Session, bin: number): boolean => (engines[0] as Engine).exports.ownsBin(bin) !== 0;
 
 /** Any other database lies in one group, and counts as one slot. */
-const coversSeveralSlots = ({ name }: Command, database: number): boolean =>
-  database === 0 || name === 'flushall' || name === 'swapdb';
+const coversSeveralSlots = (command: Command, database: number): boolean =>
+  database === 0 || coversEveryDatabase(command);
 
 /** For a command that `coversDatabase`. */
 export function seesOnlyPart(session: Session, command: Command): boolean {

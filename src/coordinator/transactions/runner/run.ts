@@ -76,7 +76,6 @@ export type Effect =
   | { readonly kind: 'monitor'; readonly database: number; readonly words: readonly string[] }
   | { readonly kind: 'denial'; readonly denial: Denial }
   /** A call such as SCAN has covered only one group of a partitioned cluster. */
-  | { readonly kind: 'partial' }
   /** For statistics: `times` calls that no shard has counted. `command` is an id, or 0 if unknown. */
   | {
       readonly kind: 'count';

@@ -91,9 +91,6 @@ export class EffectQueue {
       case 'denial':
         access.noteDenial(client.connection, run.user?.name ?? '', effect.denial, 'lua');
         break;
-      case 'partial':
-        this.#server.routing.crossSlot.notePartialScript(nameOf(run));
-        break;
       case 'count':
         this.#count(effect);
     }

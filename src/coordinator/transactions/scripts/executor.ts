@@ -141,12 +141,10 @@ export class ScriptExecutor implements ExecutorParts {
     const thread = reserved === undefined || reserved.state === 'ended' ? await this.#splitThreads.reserve() : reserved;
     const script = this.long.begin(task);
     script.thread = thread;
-    task.progress.thread = thread;
     // The group that runs a call may refuse it, and shows it to MONITOR.
     const conditions = { ...task.run.conditions, hasLog: false, isFull: false, writeRefusal: undefined };
     const run = { ...task.run, flags: task.run.flags & ~REACH_FLAGS, conditions, isMonitored: false };
     const answer = async (question: Question): Promise<unknown> => {
-      task.progress.hasCalled = true;
       if (question.type === 'command')
         return task.ask(commandById(question.command) as Command, question.args, question.protocol);
       const reply = question.type === 'call' ? await task.call(question) : undefined;
@@ -161,7 +159,6 @@ export class ScriptExecutor implements ExecutorParts {
       log.bug('a script thread has failed', error);
       return THREAD_DIED;
     } finally {
-      task.progress.thread = undefined;
       this.long.end(script);
       if (thread !== reserved) this.#splitThreads.release(thread);
     }

@@ -1,7 +1,7 @@
 /** The limits that end a script by rollback, and their errors. */
 
 import { Failure } from '../../../rings/messages/value.js';
-import { BEYOND_SLOT, IN_OTHER_BIN } from '../../partition/routing/refusals.js';
+import { BEYOND_SLOT, IN_OTHER_BIN, ONE_GROUP_ONLY } from '../../partition/routing/refusals.js';
 import { Abort, type AbortReason } from '../session/abort.js';
 import { type ScriptOutcome, type ScriptTask, WANTS_WRITE } from './task.js';
 
@@ -24,6 +24,7 @@ const KEY_MOVED = new Failure('TRYAGAIN the script has not run, because its keys
 const OUTCOMES: Partial<Record<AbortReason, ScriptOutcome>> = {
   write: WANTS_WRITE,
   slots: BEYOND_SLOT,
+  'all keys': ONE_GROUP_ONLY,
   moved: KEY_MOVED,
   steps: rolledBack('exceeded script-max-steps'),
   stored: rolledBack('exceeded script-max-stored'),

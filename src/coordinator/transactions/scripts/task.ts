@@ -2,7 +2,6 @@
 
 import type { Client } from '../../../acceptor/clients/client.js';
 import type { Failure } from '../../../rings/messages/value.js';
-import type { ScriptProgress } from '../../partition/locks/lock-client.js';
 import type { History, Stop } from '../runner/debug/messages.js';
 import type { ScriptHost, ScriptResult, ScriptRun } from '../runner/run.js';
 import type { Logged } from '../scheduler/unit.js';
@@ -56,7 +55,6 @@ export interface SplitCall {
 export interface SplitTask extends ScriptTask {
   /** Resolves to the reply, or to the error that ends the script. */
   call(call: SplitCall): Promise<Uint8Array | Failure>;
-  readonly progress: ScriptProgress;
 }
 
 /** A script that is a unit of its own. */

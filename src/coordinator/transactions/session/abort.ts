@@ -19,6 +19,8 @@ export type AbortReason =
   /** A confined script reaches beyond one slot, or begins in a bin that its group does not own. */
   | 'slots'
   | `bin ${number}`
+  /** A script that cannot be split calls a command on all keys, which other groups have too. */
+  | 'all keys'
   /** A move has taken a declared key since the script was routed. */
   | 'moved'
   /** SCRIPT KILL or a shutdown has ended the script. */

@@ -46,6 +46,14 @@ export class Session extends UnitShards {
     return this.#callUncounted(command, args, first);
   }
 
+  /** Like `call` outside of a dry run, for a caller that lets other work run between the steps of a long command. */
+  *callInSlices(command: Command, args: readonly Argument[]): Steps<Reply> {
+    this.#arguments.forget();
+    yield* runCommand(this.#call, command, args, false);
+    this.sequence++;
+    return yield* this.#call.reply.join();
+  }
+
   #callUncounted(command: Command, args: readonly Argument[], first: number): Reply {
     const { sequence } = this;
     this.#reads = (this.#reads + 1) % READS;

@@ -77,14 +77,11 @@ export class Control {
   readonly answered: Doorbell;
   readonly isKilled: Flag;
   readonly hasWritten: Flag;
-  /** The thread is running a job, and is not waiting for an answer. */
-  readonly isComputing: Flag;
 
-  constructor(words: Int32Array = new Int32Array(new SharedArrayBuffer(16))) {
+  constructor(words: Int32Array = new Int32Array(new SharedArrayBuffer(12))) {
     this.words = words;
     this.answered = new Doorbell(words, 0);
     this.isKilled = new Flag(words, 4);
     this.hasWritten = new Flag(words, 8);
-    this.isComputing = new Flag(words, 12);
   }
 }

@@ -78,10 +78,6 @@ export class ScriptThread {
     return this.#control.hasWritten.get() !== 0;
   }
 
-  get isComputing(): boolean {
-    return this.#control.isComputing.get() !== 0;
-  }
-
   /** Rejects if the thread dies. */
   run(job: Job | SplitJob, answer: Running['answer']): Promise<Done> {
     this.#control.isKilled.set(0);

@@ -268,15 +268,11 @@ function pause(stop: Stop): readonly string[] {
 }
 
 function askAcceptor(question: Question): unknown {
-  control.isComputing.set(0);
   port.postMessage(question);
   for (;;) {
     control.answered.announce();
     const received = receiveMessageOnPort(answers);
-    if (received !== undefined) {
-      control.isComputing.set(1);
-      return received.message[0];
-    }
+    if (received !== undefined) return received.message[0];
     control.answered.wait(Number.POSITIVE_INFINITY);
   }
 }
@@ -285,9 +281,7 @@ const host = new Host();
 const splitSession = new SplitSession([], host);
 const heap = new HeapLimit();
 port.on('message', (job: Job | SplitJob) => {
-  control.isComputing.set(1);
   const done = 'isSplit' in job ? runSplit(job) : host.run(job);
-  control.isComputing.set(0);
   const reply = typeof done.result === 'string' ? '' : done.result.reply;
   const moved = typeof reply === 'string' ? [done.notes] : [done.notes, reply];
   if (done.dryRun !== undefined) moved.push(done.dryRun.segments);

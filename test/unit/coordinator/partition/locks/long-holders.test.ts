@@ -1,4 +1,4 @@
-/** When a split unit goes on without its locks, so that neither it nor the requests that wait for it fail. */
+/** A split unit keeps its locks for as long as it advances, and fails rather than go on without them. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { LOCKED, type LockChannel, LockClient } from '../../../../../src/coordinator/partition/locks/lock-client.js';
@@ -10,11 +10,12 @@ const TIMEOUT_MS = 5000;
 const [FREE, TAKEN] = [1, 2];
 
 function unitWithClock({ isEscalationDown = false } = {}) {
-  const state = { now: 0, releasedAt: Number.POSITIVE_INFINITY, reasons: [] as string[], onTimer: () => {} };
+  const state = { now: 0, releasedAt: Number.POSITIVE_INFINITY, renewals: 0, onTimer: () => {} };
   const channel: LockChannel = {
     isClosed: false,
     lock: async ({ locks, waitMs }) => {
       if (isEscalationDown && locks.includes(ESCALATION_LOCK)) return new Failure('CLUSTERDOWN no answer');
+      if (locks.length === 0) state.renewals++;
       if (!locks.includes(TAKEN)) return 'granted';
       state.now += waitMs;
       return 'busy';
@@ -34,11 +35,10 @@ function unitWithClock({ isEscalationDown = false } = {}) {
       },
       ownerOf: (lock) => (lock === ESCALATION_LOCK ? 'first' : 'second'),
       open: () => channel,
-      onUnisolated: (reason) => state.reasons.push(reason),
+      beforeRelease: async () => {},
     },
     false,
   );
-  /** Resolves to undefined if the write must be sent as an ordinary request. */
   const write = (lock: number, ms = 0) => locks.step([lock], true, async () => (state.now += ms));
   const pass = async (periods: number) => {
     for (let i = 0; i < periods; i++) {
@@ -50,55 +50,35 @@ function unitWithClock({ isEscalationDown = false } = {}) {
   return { state, locks, write, pass };
 }
 
-const [WAITING, COMPUTING] = [{ isComputing: false }, { isComputing: true }];
-
-it.each([
-  ['a script whose thread gets no core', { thread: WAITING }, 20, []],
-  ['a script whose calls wait for a busy acceptor', { thread: WAITING, hasCalled: true }, 4, []],
-  ['a transaction that waits for a busy acceptor', {}, 4, []],
-  ['a script that computes for a second in all', { thread: COMPUTING }, 1, ['long']],
-  ['a script that makes calls without keys for a second', { thread: WAITING, hasCalled: true }, 5, ['long']],
-  ['a transaction with a long command without keys', {}, 5, ['long']],
-])('decides on the locks of %s', async (_name, progress, periodsBetweenSteps, reasons) => {
-  const { state, locks, write, pass } = unitWithClock();
-  for (let i = 0; i < 8; i++) {
-    locks.script.hasCalled = true;
-    await write(FREE);
-    Object.assign(locks.script, progress);
-    await pass(periodsBetweenSteps);
-  }
-  expect(state.reasons).toEqual(reasons);
-  expect(Number.isFinite(state.releasedAt)).toBe(reasons.length !== 0);
-});
-
-it('gives up its locks before a request that waits for them times out', async () => {
-  const { state, write } = unitWithClock();
-  for (let i = 0; i < 100; i++) await write(FREE, 100);
-  expect(state.reasons).toEqual(['long']);
-  expect(state.releasedAt).toBeLessThan(TIMEOUT_MS);
-});
-
-it('keeps the locks of a short unit whose steps wait for an election', async () => {
-  const { state, write } = unitWithClock();
-  for (let i = 0; i < 5; i++) expect(await write(FREE, 3000)).toBeDefined();
-  expect(state.reasons).toEqual([]);
-});
-
-it('goes on without locks in a deadlock', async () => {
-  const { state, write } = unitWithClock();
+it('renews its locks in each period between two steps', async () => {
+  const { state, write, pass } = unitWithClock();
   await write(FREE);
-  expect(await write(TAKEN)).toBeUndefined();
-  expect(state.reasons).toEqual(['deadlock']);
-  expect(state.releasedAt).toBeLessThan(TIMEOUT_MS);
+  await pass(100);
+  await write(FREE);
+  expect(state).toMatchObject({ renewals: 100, releasedAt: Number.POSITIVE_INFINITY });
+});
+
+it('does not renew them while a step is stuck', async () => {
+  const { state, locks, pass } = unitWithClock();
+  void locks.step([FREE], true, () => new Promise(() => {}));
+  await pass(10);
+  expect(state.renewals).toBeLessThanOrEqual(1);
+});
+
+it('keeps them through any number of slow steps', async () => {
+  const { state, write } = unitWithClock();
+  for (let i = 0; i < 2000; i++) await write(FREE, 100);
+  expect(state.releasedAt).toBe(Number.POSITIVE_INFINITY);
 });
 
 it.each([
-  ['it has the escalation lock', false],
-  ["the escalation lock's group is down", true],
-])('fails rather than lose its isolation if %s', async (_name, isEscalationDown) => {
+  ['lacks the escalation lock', { wants: false, isEscalationDown: false, waitsLong: false }],
+  ['has the escalation lock', { wants: true, isEscalationDown: false, waitsLong: true }],
+  ["finds the escalation lock's group down", { wants: true, isEscalationDown: true, waitsLong: false }],
+])('fails in a deadlock if it %s', async (_name, { wants, isEscalationDown, waitsLong }) => {
   const { state, locks, write } = unitWithClock({ isEscalationDown });
-  locks.wanted.add(ESCALATION_LOCK);
-  expect(await write(FREE)).toBeDefined();
+  if (wants) locks.wanted.add(ESCALATION_LOCK);
+  await write(FREE);
   await expect(write(TAKEN)).rejects.toBe(LOCKED);
-  expect(state.reasons).toEqual([]);
+  expect(state.now > TIMEOUT_MS).toBe(waitsLong);
 });

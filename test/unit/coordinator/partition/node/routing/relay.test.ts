@@ -56,6 +56,7 @@ function setUp(reachable = Number.POSITIVE_INFINITY, outcomes = Promise.resolve(
     peers.length < reachable ? (peers[peers.push(new Peer()) - 1] as unknown as Socket) : undefined;
   const relay = new Relay({
     protocol: PROTOCOL_RESP2,
+    downError: () => GROUP_DOWN,
     elapsed: () => 0,
     afterTurn: queueMicrotask,
     connect,

@@ -2,12 +2,12 @@
 
 import { latin1Slice } from '../../../base/system/bytes.js';
 import { type Command, commandByFullName } from '../../../config/commands/table.js';
-import type { Argument, Reply, SessionHost } from '../../../coordinator/transactions/session/contract.js';
 import { PAGE } from '../../../engine/layout/memory.js';
 import { POLICY_NONE } from '../../../engine/layout/policy.js';
 import { Engine, type HashKey } from '../../../shards/wasm/engine.js';
 import { reserveMemory } from '../../../shards/wasm/memory.js';
 import { writeTables } from '../../../shards/wasm/tables.js';
+import type { Argument, Reply, SessionHost } from './contract.js';
 
 const RESERVE_PAGES = 4096;
 const STRING_MAX = 512 * 1024 ** 2;

@@ -1,0 +1,81 @@
+/** Reads whole keys, as the commands that recreate them. */
+import { type CacheEntry, requestsOfEntry } from '../../../acceptor/clients/in-process/cache-entry.js';
+import type { Reply } from '../../../acceptor/clients/in-process/reply-parser.js';
+import type { Slices } from '../../../acceptor/scheduling/slices.js';
+import { sumOf } from '../../../base/sum.js';
+import { Failure } from '../../../rings/messages/value.js';
+import type { Received, Words } from '../../partition/routing/call.js';
+import { decodeReply } from '../../partition/routing/split.js';
+
+/** Commands on one key. Several run as a transaction. */
+export type OnKey = readonly [key: Uint8Array, ...commands: Words[]];
+
+/** Sends requests together, and resolves to the reply of each. It rejects with a Failure that ends the attempt. */
+export type Ask = (requests: readonly OnKey[], writes: boolean) => Promise<Received[]>;
+
+/** The most that one command fetches from the groups of its keys. */
+export const FETCHED_MAX = 64 * 1024 ** 2;
+
+/** Unlike a script's own errors, CROSSSLOT cannot be caught. */
+const TOO_LARGE = new Failure(
+  'CROSSSLOT a command on keys of several slots can read at most 64 MiB: give these keys one hash tag',
+);
+
+export interface Copy {
+  /** In Unix milliseconds. Negative without an expiry. */
+  readonly expiresAt: number;
+  /** None for a missing key. */
+  readonly commands: readonly Words[];
+}
+
+/** Rejects if the reply is an error. */
+export async function decoded(slices: Slices, reply: Received): Promise<Reply> {
+  const value = await slices.run(decodeReply(reply));
+  if (value instanceof Failure) throw value;
+  return value;
+}
+
+/** Resolves to the decoded replies. Rejects with the first error among them. */
+export async function askValues(slices: Slices, ask: Ask, requests: readonly OnKey[]): Promise<Reply[]> {
+  const values: Reply[] = [];
+  for (const reply of requests.length === 0 ? [] : await ask(requests, false))
+    values.push(await decoded(slices, reply));
+  return values;
+}
+
+/** Resolves to the expiry of each key: -1 if it has none, and -2 if it is missing. */
+export function readExpiries(slices: Slices, ask: Ask, keys: readonly Uint8Array[]): Promise<Reply[]> {
+  return askValues(
+    slices,
+    ask,
+    keys.map((key) => [key, ['pexpiretime', [key]]]),
+  );
+}
+
+/** Rejects if the keys have more than `maxBytes`. */
+export async function readCopies(
+  slices: Slices,
+  ask: Ask,
+  keys: readonly Uint8Array[],
+  maxBytes: number,
+): Promise<Copy[]> {
+  const each = (name: string): OnKey[] => keys.map((key) => [key, [name, [key]]]);
+  const facts = await askValues(slices, ask, ['pexpiretime', 'type', 'memory|usage'].flatMap(each));
+  const [expiries, types, sizes] = [facts.splice(0, keys.length), facts.splice(0, keys.length), facts];
+  if (sumOf(sizes, Number) > maxBytes) throw TOO_LARGE;
+  // A dump has no room for a string's tags and flags.
+  const reads = keys.map((key, i): OnKey => [key, [String(types[i]) === 'string' ? 'cache.entry' : 'dump', [key]]]);
+  const values = (await askValues(slices, ask, reads)) as (Buffer | CacheEntry | null)[];
+  // A compressed value is larger than its memory.
+  if (sumOf(values, (value) => (Array.isArray(value) ? value[0] : value)?.length ?? 0) > maxBytes) throw TOO_LARGE;
+  return keys.map((key, i) => copyOf(key, values[i] ?? null, Number(expiries[i])));
+}
+
+export function copyOf(key: Uint8Array, value: Buffer | CacheEntry | null, expiresAt: number): Copy {
+  if (Buffer.isBuffer(value))
+    return { expiresAt, commands: [['restore', [key, Math.max(expiresAt, 0), value, 'replace', 'absttl']]] };
+  if (value === null || value[0] === null) return { expiresAt: -1, commands: [] };
+  const plain = [['set', key, value[0], ...(expiresAt < 0 ? [] : ['pxat', expiresAt])]];
+  const requests = requestsOfEntry(key, value, expiresAt, 'absolute') ?? plain;
+  return { expiresAt, commands: requests.map(([name, ...args]) => [String(name).toLowerCase(), args]) };
+}

@@ -1,0 +1,113 @@
+/**
+ * An MGET over several groups (docs/internals/partitioning.md#reads-over-several-groups). Its shares take no locks, and
+ * overlap with the client's other requests. They can have seen half of a unit only if that has ended while they were on
+ * their way. So each group refuses its share unless the slots have been *quiet* for longer than the whole MGET takes, and
+ * the MGET is then repeated under shared locks.
+ *
+ * Next: engine/wire/quiet.ts at each group's leader.
+ */
+import type { Answer } from '../../../acceptor/clients/handler.js';
+import type { Connection } from '../../../acceptor/connection/connection.js';
+import { atOnce } from '../../../acceptor/scheduling/slices.js';
+import { slotOf } from '../../../base/slots.js';
+import { monotonic } from '../../../base/system/clocks.js';
+import { Failure, OK } from '../../../rings/messages/value.js';
+import type { NodeLocks } from '../../partition/locks/node-locks.js';
+import type { GroupId } from '../../partition/protocol/map.js';
+import { errorOf, groupRequest, type Received } from '../../partition/routing/call.js';
+import { waitForReplies } from '../../partition/routing/send-window.js';
+import { type Here, runShare } from '../../partition/routing/single-forwarder.js';
+import { divide, type Share } from '../../partition/routing/split.js';
+import { type Context, dialectOf, onlyReply, underLocks } from './command.js';
+
+/** The bounds of the time for which the slots must have been quiet, in milliseconds. */
+const [QUIET_MIN_MS, QUIET_MAX_MS] = [10, 1000];
+/** The share of the slowest recent MGET's time that is remembered after each further one. */
+const DECAY = 0.99;
+
+/** Of this node's recent MGETs. */
+let slowestMs = 0;
+
+/** By connection: resolves, when its latest MGET is answered, to whether that was repeated. */
+const LATEST = new WeakMap<Connection, Promise<boolean>>();
+
+const isDown = (reply: Received): boolean => errorOf(reply)?.startsWith('CLUSTERDOWN ') === true;
+
+export function readQuietly(context: Context, ownerOf: (slot: number) => GroupId, here: Here): Promise<Answer> {
+  const { server, connection, command, args } = context;
+  const { forwarded } = connection;
+  const earlier = forwarded.readSlots === undefined ? undefined : LATEST.get(connection);
+  const { promise, resolve } = Promise.withResolvers<boolean>();
+  LATEST.set(connection, promise);
+  const slots = forwarded.beginRead();
+  const shares = atOnce(
+    divide(command, args, (key) => {
+      const slot = slotOf(key);
+      slots[slot >> 3] = (slots[slot >> 3] as number) | (1 << (slot & 7));
+      return ownerOf(slot);
+    }),
+  );
+  const read = async (): Promise<Answer> => {
+    let isRepeated = false;
+    try {
+      const { replies, isQuiet } = await scatter(context, shares, here);
+      // A repeated MGET sees newer values than a later one that has not been repeated.
+      isRepeated = (earlier !== undefined && (await earlier)) || !isQuiet;
+      const final = isRepeated ? await repeat(context, shares, replies) : replies;
+      if (final instanceof Failure) return final;
+      return await server.routing.singles.joinShares(context.client, command, args, shares, final);
+    } finally {
+      forwarded.endRead();
+      if (forwarded.count === 0) server.routing.singles.relays.releaseSender(connection);
+      resolve(isRepeated);
+    }
+  };
+  return read();
+}
+
+async function scatter(
+  { server: { routing }, connection }: Context,
+  shares: readonly Share[],
+  here: Here,
+): Promise<{ replies: Received[]; isQuiet: boolean }> {
+  const quietMs = Math.min(QUIET_MIN_MS + Math.ceil(2 * slowestMs), QUIET_MAX_MS);
+  const own = shares.find(({ group }) => group === here.group);
+  // A follower knows nothing of locks. On a leader, this share begins before any other, and meets none.
+  const isOwnQuiet = own === undefined || (routing.locks as NodeLocks).leads;
+  const outgoing = shares
+    .filter((share) => share !== own)
+    .map(({ group, args }) => groupRequest(group, [['group|quiet', [quietMs, ...args]]], false));
+  const sentAt = monotonic();
+  const runOwn = own && (() => runShare(connection, () => here.run(own.args)));
+  const [others, reply] = await routing.singles.scatter(connection, outgoing, runOwn);
+  const ms = monotonic() - sentAt;
+  slowestMs = Math.max(Math.min(ms, QUIET_MAX_MS), DECAY * slowestMs);
+  const isRefused = others.some((one) => errorOf(one) !== undefined && !isDown(one));
+  const replies = own === undefined ? others : others.toSpliced(shares.indexOf(own), 0, reply as Received);
+  // The groups count in whole milliseconds.
+  return { replies, isQuiet: isOwnQuiet && !isRefused && ms < quietMs - 1 };
+}
+
+/** Reads the shares again under shared locks, except those whose groups are down. */
+async function repeat(
+  context: Context,
+  shares: readonly Share[],
+  first: readonly Received[],
+): Promise<Received[] | Failure> {
+  const { server, client, connection, command } = context;
+  const up = shares.filter((_, i) => !isDown(first[i] as Received));
+  const replies = [...first];
+  // Otherwise each further MGET of a pipeline would have to be repeated too.
+  waitForReplies(connection);
+  server.routing.crossSlot.splitUnits++;
+  const reading = { server, client, connection, command, args: up.flatMap(({ args }) => args) };
+  const outcome = await underLocks(reading, async (unit) => {
+    for (const share of up) {
+      const sent = await unit.call(command, share.args, dialectOf(context));
+      if (sent instanceof Failure) return sent;
+      replies[shares.indexOf(share)] = onlyReply(sent);
+    }
+    return OK;
+  });
+  return outcome instanceof Failure ? outcome : replies;
+}
