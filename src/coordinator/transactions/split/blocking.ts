@@ -59,6 +59,8 @@ class BlockedCall {
   /** The reply of the last attempt that has found nothing. */
   #empty: Received = [];
   #end: BlockEnd | undefined;
+  /** Ends the present sleep. */
+  #wake = (): void => {};
 
   constructor(context: Context) {
     this.#context = context;
@@ -71,15 +73,16 @@ class BlockedCall {
     if (first !== NOTHING) return first;
     const timeoutMs = timeoutOf(command, args);
     if (timeoutMs === undefined || !client.mayBlock) return answerOf(this.#empty);
-    const ended = server.blocked.wait(client, 'keys', timeoutMs).then((end) => {
+    void server.blocked.wait(client, 'keys', timeoutMs).then((end) => {
       this.#end = end;
+      this.#wake();
     });
     if (client.isGone || (connection.ended && connection.socket.inProcess !== true))
       server.blocked.end(client, 'timeout');
     connection.setAsleep(true);
     connection.onAnswered?.();
     try {
-      const answer = await this.#waitInQueue(ended);
+      const answer = await this.#waitInQueue();
       if (answer !== NOTHING) return answer;
       if (this.#end === 'error') return UNBLOCKED;
       return new Raw(Buffer.from(dialectOf(this.#context).protocol === 3 ? '_\r\n' : '*-1\r\n'));
@@ -89,7 +92,7 @@ class BlockedCall {
     }
   }
 
-  async #waitInQueue(ended: Promise<void>): Promise<Answer> {
+  async #waitInQueue(): Promise<Answer> {
     const { server, client, command } = this.#context;
     const { database } = dialectOf(this.#context);
     const isStream = command.group === 'stream';
@@ -109,18 +112,26 @@ class BlockedCall {
     );
     queues.set(name, last);
     try {
-      await Promise.race([ahead, ended]);
+      if (ahead !== undefined) await this.#sleep([ahead]);
       while (this.#end === undefined) {
         const rounds = keys.map((key) => changes.roundOf(client, database, key));
         await Promise.all(rounds.map(({ begun }) => begun));
         const answer = await this.#attempt();
         if (answer !== NOTHING) return answer;
-        await Promise.race([ended, ...rounds.map((round) => round.ended)]);
+        await this.#sleep(rounds.map(({ ended }) => ended));
       }
       return NOTHING;
     } finally {
       left.resolve();
     }
+  }
+
+  /** Until one of the events, or the end of the wait. A race with one promise for that end would leak in an endless wait. */
+  async #sleep(events: readonly Promise<unknown>[]): Promise<void> {
+    if (this.#end !== undefined) return;
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#wake = resolve;
+    await Promise.race([promise, ...events]);
   }
 
   #attempt(): Promise<Answer> {
