@@ -391,6 +391,8 @@ it('keeps the locks of a script with any number of steps', async () => {
 
 it('repeats an MGET under locks only if a holder has had its slots meanwhile', async () => {
   const [client, holder] = [await open(far), await holding(KEY)];
+  const splits = () => infoField(far, 'cluster', 'cluster_cross_slot_splits');
+  const atFirst = await splits();
   await holder.call('SET', KEY, 'half');
   // The second MGET and the SET must not overtake the repetition.
   const requests = [
@@ -405,7 +407,7 @@ it('repeats an MGET under locks only if a holder has had its slots meanwhile', a
   await holder.call('SET', KEY, 'whole');
   unlock(holder);
   expect((await replies).map(plain)).toEqual([[null, 'whole'], [null, null], 'OK', 'later']);
-  const splits = () => infoField(far, 'cluster', 'cluster_cross_slot_splits');
+  expect(Number(await splits())).toBeGreaterThan(Number(atFirst));
   await waitFor(async () => {
     const before = await splits();
     for (let i = 0; i < 5; i++) expect(await client.call('MGET', FAR, KEY)).toEqual(['later', 'whole']);

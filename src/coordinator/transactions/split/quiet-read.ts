@@ -9,12 +9,13 @@
 import type { Answer } from '../../../acceptor/clients/handler.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import { atOnce } from '../../../acceptor/scheduling/slices.js';
+import { assert } from '../../../base/assert.js';
 import { slotOf } from '../../../base/slots.js';
 import { monotonic } from '../../../base/system/clocks.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import type { NodeLocks } from '../../partition/locks/node-locks.js';
 import type { GroupId } from '../../partition/protocol/map.js';
-import { errorOf, groupRequest, type Received } from '../../partition/routing/call.js';
+import { elementsOf, errorOf, groupRequest, type Received } from '../../partition/routing/call.js';
 import { waitForReplies } from '../../partition/routing/send-window.js';
 import { type Here, runShare } from '../../partition/routing/single-forwarder.js';
 import { divide, type Share } from '../../partition/routing/split.js';
@@ -25,11 +26,13 @@ const [QUIET_MIN_MS, QUIET_MAX_MS] = [10, 1000];
 /** The share of the slowest recent MGET's time that is remembered after each further one. */
 const DECAY = 0.99;
 
+const KILLED = new Failure('ERR the client was killed');
+
 /** Of this node's recent MGETs. */
 let slowestMs = 0;
 
-/** By connection: resolves, when its latest MGET is answered, to whether that was repeated. */
-const LATEST = new WeakMap<Connection, Promise<boolean>>();
+/** By connection: resolves when its latest MGET has its first replies, to the repetition that it has joined, if any. */
+const LATEST = new WeakMap<Connection, Promise<Repetition | undefined>>();
 
 const isDown = (reply: Received): boolean => errorOf(reply)?.startsWith('CLUSTERDOWN ') === true;
 
@@ -37,7 +40,7 @@ export function readQuietly(context: Context, ownerOf: (slot: number) => GroupId
   const { server, connection, command, args } = context;
   const { forwarded } = connection;
   const earlier = forwarded.readSlots === undefined ? undefined : LATEST.get(connection);
-  const { promise, resolve } = Promise.withResolvers<boolean>();
+  const { promise, resolve } = Promise.withResolvers<Repetition | undefined>();
   LATEST.set(connection, promise);
   const slots = forwarded.beginRead();
   const shares = atOnce(
@@ -48,18 +51,18 @@ export function readQuietly(context: Context, ownerOf: (slot: number) => GroupId
     }),
   );
   const read = async (): Promise<Answer> => {
-    let isRepeated = false;
     try {
       const { replies, isQuiet } = await scatter(context, shares, here);
       // A repeated MGET sees newer values than a later one that has not been repeated.
-      isRepeated = (earlier !== undefined && (await earlier)) || !isQuiet;
-      const final = isRepeated ? await repeat(context, shares, replies) : replies;
+      const repetition = (earlier && (await earlier)) ?? (isQuiet ? undefined : new Repetition(context));
+      resolve(repetition);
+      const final = repetition ? await repetition.add(shares, replies, LATEST.get(connection) === promise) : replies;
       if (final instanceof Failure) return final;
       return await server.routing.singles.joinShares(context.client, command, args, shares, final);
     } finally {
       forwarded.endRead();
       if (forwarded.count === 0) server.routing.singles.relays.releaseSender(connection);
-      resolve(isRepeated);
+      resolve(undefined);
     }
   };
   return read();
@@ -88,26 +91,45 @@ async function scatter(
   return { replies, isQuiet: isOwnQuiet && !isRefused && ms < quietMs - 1 };
 }
 
-/** Reads the shares again under shared locks, except those whose groups are down. */
-async function repeat(
-  context: Context,
-  shares: readonly Share[],
-  first: readonly Received[],
-): Promise<Received[] | Failure> {
-  const { server, client, connection, command } = context;
-  const up = shares.filter((_, i) => !isDown(first[i] as Received));
-  const replies = [...first];
-  // Otherwise each further MGET of a pipeline would have to be repeated too.
-  waitForReplies(connection);
-  server.routing.crossSlot.splitUnits++;
-  const reading = { server, client, connection, command, args: up.flatMap(({ args }) => args) };
-  const outcome = await underLocks(reading, async (unit) => {
-    for (const share of up) {
-      const sent = await unit.call(command, share.args, dialectOf(context));
-      if (sent instanceof Failure) return sent;
-      replies[shares.indexOf(share)] = onlyReply(sent);
-    }
-    return OK;
-  });
-  return outcome instanceof Failure ? outcome : replies;
+/** Reads a connection's MGETs in flight again, all in one step under shared locks. */
+class Repetition {
+  readonly #context: Context;
+  readonly #keys: Uint8Array[] = [];
+  readonly #values = Promise.withResolvers<Buffer[][] | Failure>();
+  #hasBegun = false;
+
+  constructor(context: Context) {
+    this.#context = context;
+    waitForReplies(context.connection);
+    context.server.routing.crossSlot.splitUnits++;
+  }
+
+  /** Resolves to the shares' new replies. Those of groups that are down stay. The last MGET begins the step. */
+  async add(shares: readonly Share[], first: readonly Received[], isLast: boolean): Promise<Received[] | Failure> {
+    assert(!this.#hasBegun, 'a connection begins no MGET while it waits for a repetition');
+    const ends = shares.map(({ args }, i) => (isDown(first[i] as Received) ? undefined : this.#keys.push(...args)));
+    if (isLast) this.#values.resolve(this.#read());
+    const values = await this.#values.promise;
+    if (values instanceof Failure) return values;
+    return shares.map(({ args: { length } }, i) => {
+      const end = ends[i];
+      if (end === undefined) return first[i] as Received;
+      return [Buffer.from(`*${length}\r\n`), ...values.slice(end - length, end).flat()];
+    });
+  }
+
+  async #read(): Promise<Buffer[][] | Failure> {
+    const { server, client, connection, command } = this.#context;
+    const args = this.#keys;
+    this.#hasBegun = true;
+    if (args.length === 0) return [];
+    let reply: Received = [];
+    const outcome = await underLocks({ server, client, connection, command, args }, async (unit) => {
+      reply = onlyReply(await unit.call(command, args, dialectOf(this.#context)));
+      return reply instanceof Failure ? reply : OK;
+    });
+    if (outcome !== OK) return outcome instanceof Failure ? outcome : KILLED;
+    const error = errorOf(reply);
+    return error === undefined ? elementsOf(reply) : new Failure(error);
+  }
 }
