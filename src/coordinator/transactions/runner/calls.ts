@@ -130,7 +130,9 @@ export class Calls {
   #checkReach({ command, first, coversDatabase }: Callable, words: Words): void {
     this.#confinement?.check(this.session, command, words.slice(first).map(String));
     if (coversDatabase && (this.run.flags & UNDIVIDED) !== 0) abortIfAnyMoved(this.session);
-    if (coversDatabase && (this.run.flags & EXPECTS_ALL) !== 0 && seesOnlyPart(this.session, command))
+    // An invalidation has an error of its own.
+    const needsAll = coversDatabase && command.group !== 'cache';
+    if (needsAll && (this.run.flags & EXPECTS_ALL) !== 0 && seesOnlyPart(this.session, command))
       throw new Abort('all keys');
   }
 

@@ -137,7 +137,8 @@ export class Lifetimes {
     const read = (replies: readonly Received[]): Received => {
       for (const [i, key] of unknown.entries()) {
         const leftMs = integerOf(replies[i] as Received) ?? MISSING;
-        this.#note({ key, channel, dialect, safeUntil: leftMs < 0 ? Number.POSITIVE_INFINITY : sentAt + leftMs });
+        // PTTL counts the present millisecond as a whole one.
+        this.#note({ key, channel, dialect, safeUntil: leftMs < 0 ? Number.POSITIVE_INFINITY : sentAt + leftMs - 1 });
       }
       return replies.at(-1) as Received;
     };

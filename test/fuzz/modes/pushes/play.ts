@@ -28,13 +28,15 @@ interface Plan {
 }
 
 /** Each question has a round in turn, with up to two others before or behind it. */
-function planOf(random: Random, all: readonly Question[], round: number): Plan {
+function planOf(random: Random, all: readonly Question[], round: number, hasGroups: boolean): Plan {
   const main = all[round % all.length] as Question;
   const monitors = !main.usesData && random.chance(0.7);
   const allowed = all.filter(({ usesData }) => !monitors || !usesData);
   const questions = Array.from({ length: random.pick([0, 0, 0, 0, 1, 2]) }, () => random.pick(allowed));
   questions.splice(random.between(0, questions.length), 0, main);
-  const tracking = random.pick<Tracking>(['none', monitors ? 'none' : 'keys', 'broadcast', 'redirect']);
+  // A plain client of several groups cannot track with BCAST.
+  const broadcasts: Tracking[] = hasGroups ? [] : ['broadcast', 'redirect'];
+  const tracking = random.pick<Tracking>(['none', monitors ? 'none' : 'keys', ...broadcasts]);
   return {
     questions,
     // A client that does not subscribe takes other paths for scripts and transactions.
@@ -133,7 +135,7 @@ export async function playPushes(port: number, seed: number, passes: number, has
     const questions = await prepare(writer, hasGroups);
     await writer.ask(['CONFIG', 'SET', 'notify-keyspace-events', 'K$']);
     for (let round = 0; round < passes * questions.length; round++) {
-      const plan = planOf(random, questions, round);
+      const plan = planOf(random, questions, round, hasGroups);
       const reader = new Reader(port);
       try {
         await playRound(reader, writer, plan);
