@@ -11,7 +11,25 @@ import {
 } from '../figures/rows.js';
 import { commandLine, type OptionsOf } from '../support/options.js';
 
-const PARTITIONED_PARTS = ['capacity', 'scaling', 'division', 'forwarding', 'guests', 'move', 'growth'] as const;
+const PARTITIONED_PARTS = [
+  'capacity',
+  'scaling',
+  'division',
+  'forwarding',
+  'guests',
+  'move',
+  'growth',
+  'isolation',
+] as const;
+export const ISOLATION_ROWS = [
+  'plain-get',
+  'plain-set',
+  'quiet-mget',
+  'batch-10',
+  'batch-100',
+  'prefix-flush',
+  'bottleneck',
+] as const;
 const LEADERLESS_PARTS = ['locks', 'contention', 'memory', 'outage'] as const;
 
 export const COMMAND_LINE = commandLine(
@@ -25,20 +43,23 @@ export const COMMAND_LINE = commandLine(
     sections: { kind: 'names', help: 'what to measure', of: ['clusters', 'single', 'fail-over'] },
     requests: {
       kind: 'whole',
-      help: 'of --replicated and --storage: requests per run; fewer of the slow ones',
+      help: 'of --replicated, --storage and isolation: requests per run; fewer of the slow ones',
       default: 60_000,
       smoke: 200,
     },
     baseline: {
       kind: 'text',
       value: '<folder>',
-      help: 'of fail-over, --replicated and --storage: another build to compare with',
+      help: 'of fail-over, isolation, --replicated and --storage: another build to compare with',
     },
     rounds: { kind: 'whole', help: 'rounds over all servers', default: 5, smoke: 1 },
     seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 3, smoke: 0.5 },
     warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', default: 1, smoke: 0.05 },
     failOvers: { kind: 'whole', help: 'number of times to kill the leader', default: 30, smoke: 1 },
-    partitioned: { kind: 'flag', help: 'measure capacity, forwarding, moves and growth of a partitioned cluster' },
+    partitioned: {
+      kind: 'flag',
+      help: 'measure capacity, forwarding, moves, growth and isolation of a partitioned cluster',
+    },
     only: {
       kind: 'names',
       of: [...PARTITIONED_PARTS, ...LEADERLESS_PARTS],
@@ -54,11 +75,12 @@ export const COMMAND_LINE = commandLine(
     replicated: { kind: 'flag', help: 'measure writes, reads at a follower and idle CPU, all with everysec' },
     cases: {
       kind: 'parts',
-      help: 'with --replicated and --storage: only the cases whose names contain these',
+      help: 'with --replicated, --storage and isolation: only the cases whose names contain these',
       of: [
         ...REPLICATED_ROWS.map(({ workload }) => workload.name),
         ...[FAR_READS, ...IDLE_ROWS, ...TAKEOVERS, ...DEPLOYS, OVERLAP, SPLIT].map(({ id }) => id),
         ...STORAGE_KINDS.flatMap(({ id }) => [`${id}/lookups`, `${id}/SET`]),
+        ...ISOLATION_ROWS,
       ],
     },
     storage: { kind: 'flag', help: 'measure full caches in memory and on disk, and the takeover of a lost node' },
@@ -71,7 +93,12 @@ export const COMMAND_LINE = commandLine(
       default: 20,
       smoke: 1,
     },
-    keys: { kind: 'whole', help: 'with --leaderless: keys for the memory', default: 50_000, smoke: 500 },
+    keys: {
+      kind: 'whole',
+      help: 'with --leaderless: keys for the memory; of isolation: keys to flush',
+      default: 50_000,
+      smoke: 500,
+    },
     etcd: { kind: 'unless', help: 'skip etcd' },
     redis: { kind: 'unless', help: 'skip Redis and Valkey' },
   },

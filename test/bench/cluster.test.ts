@@ -1,6 +1,7 @@
 /** Smoke test of bench:cluster. */
 
 import { expect, it } from 'vitest';
+import { ISOLATION_ROWS } from '../../bench/cluster/options.js';
 import { bytesField, message } from '../../bench/cluster/protobuf.js';
 import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
@@ -22,6 +23,15 @@ it.runIf(IS_THOROUGH)('bench:cluster --partitioned measures forwarding and a mov
   expect(json.failures).toEqual([]);
   expect(sampled(json, 'forwarded-p16').groups).toBeGreaterThan(0);
   expect(sampled(json, 'move/time').groups).toBeGreaterThan(0);
+});
+
+it.runIf(IS_THOROUGH)('bench:cluster --partitioned measures what isolation costs', { timeout: LIMIT_MS }, async () => {
+  const { json } = await runBench('cluster', ['--smoke', '--partitioned', '--only', 'isolation', '--baseline', '.']);
+  expect(json.failures).toEqual([]);
+  for (const row of ISOLATION_ROWS) {
+    for (const column of ['groups', 'baseline'])
+      expect(sampled(json, `isolation/${row}`)[column], row).toBeGreaterThan(0);
+  }
 });
 
 it('fields of protocol buffers are written and read', () => {

@@ -12,6 +12,7 @@ import { printProgress } from '../../support/run.js';
 import { spreadOf } from '../../support/statistics.js';
 import { COMMAND_LINE, type Options } from '../options.js';
 import { measureCapacity, measureGrowth } from './capacity.js';
+import { measureIsolation } from './isolation.js';
 import { measureMove, measureReshard } from './move.js';
 import { measureDivision, measureForwarding, measureGuests, measureScaling, SIZES } from './requests.js';
 
@@ -27,6 +28,7 @@ export async function measurePartitioned(options: Options): Promise<void> {
     ['move', measureMove],
     ...peers.redisPeers.map((peer) => ['move', () => measureReshard(peer, options, metrics)] as const),
     ['growth', measureGrowth],
+    ['isolation', () => measureIsolation(peers.redisPeers, options, metrics)],
   ] as const;
   const chosen = parts.filter(([name]) => options.only.includes(name));
   if (chosen.length === 0) throw new UsageError(`--only: choose from ${parts.map(([name]) => name).join(', ')}`);
@@ -34,6 +36,7 @@ export async function measurePartitioned(options: Options): Promise<void> {
     printProgress(`${name}\n`);
     await metrics.attempt(name, () => measure(options, metrics));
   }
+  const rounds = countText(options.rounds, 'round');
   publish(
     {
       ...COMMAND_LINE,
@@ -41,7 +44,7 @@ export async function measurePartitioned(options: Options): Promise<void> {
       about: 'A partitioned cluster with one replica of each key, unless a row says otherwise.',
     },
     {
-      setup: `one shard a node, every write synced; CPU rows: ${countText(options.rounds, 'round')} of ${lengthText(options)}; loopback; all nodes, disks and load on this machine`,
+      setup: `one shard a node, ${String(options.only) === 'isolation' ? `no disks; ${rounds}` : `every write synced; CPU rows: ${rounds} of ${lengthText(options)}`}; loopback; all nodes, disks and load on this machine`,
       peers,
       metrics,
       columns: [
@@ -49,6 +52,8 @@ export async function measurePartitioned(options: Options): Promise<void> {
         { name: 'unrelated', title: 'unrelated servers', role: 'peer' },
         { name: 'residents', title: 'one group of three', role: 'peer' },
         ...REDIS_COLUMNS.map((column) => ({ ...column, title: `${column.title} Cluster` })),
+        { name: 'one-redis', title: 'one Redis', role: 'peer' },
+        { name: 'baseline', title: 'baseline', role: 'peer' },
         { name: 'groups', title: 'partitioned', role: 'ours' },
       ],
       notes: [
