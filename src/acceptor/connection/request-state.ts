@@ -3,7 +3,7 @@
  * read-only.
  */
 import { debugAssert } from '../../base/assert.js';
-import { READING_SIZE } from '../../engine/layout/routes.js';
+import { CLAIMED_SIZE } from '../../engine/layout/routes.js';
 import type { DeferredBatch } from './exchange.js';
 
 /** The one command that the acceptor may be running for a client (turn/acceptor-requests.ts). */
@@ -141,26 +141,49 @@ export class Forwarded extends InFlight {
 
   /** Where its unanswered writes have gone, as in ROUTES_WRITING. Out of date once all its requests are answered. */
   writing = 0;
-  /** While it has MGETs that may be repeated: a bit for each of their slots, which its later requests must not use. */
-  readSlots: Uint8Array | undefined;
-  #reads = 0;
+  /**
+   * A bit for each slot that its later requests must not use yet: those of MGETs that may be repeated, and of batches that
+   * wait for their locks (transactions/split). Undefined without such requests.
+   */
+  claimedSlots: Uint8Array | undefined;
+  #claims = 0;
   #spareSlots: Uint8Array | undefined;
+  #awaited: { readonly count: number; readonly resolve: () => void } | undefined;
+
+  override add(count: number): void {
+    super.add(count);
+    if (this.#awaited?.count !== this.count) return;
+    this.#awaited.resolve();
+    this.#awaited = undefined;
+  }
+
+  /** Resolves when only so many requests are left. There must be more, and no further one may be added. */
+  fallsTo(count: number): Promise<void> {
+    debugAssert(this.#awaited === undefined && this.count > count, 'one listener waits for the count to fall');
+    return new Promise((resolve) => {
+      this.#awaited = { count, resolve };
+    });
+  }
 
   noteWriting(route: number): void {
     this.writing = route;
   }
 
-  /** Counts such an MGET until `endRead`. Returns `readSlots`. */
-  beginRead(): Uint8Array {
+  /** Counts a request that claims slots, until `endClaim`. */
+  beginClaim(): void {
     this.add(1);
-    this.#spareSlots ??= new Uint8Array(READING_SIZE);
-    if (this.#reads++ === 0) this.readSlots = this.#spareSlots.fill(0);
-    return this.#spareSlots;
+    this.#spareSlots ??= new Uint8Array(CLAIMED_SIZE);
+    if (this.#claims++ === 0) this.claimedSlots = this.#spareSlots.fill(0);
   }
 
-  endRead(): void {
+  claim(slot: number): void {
+    const slots = this.claimedSlots as Uint8Array;
+    slots[slot >> 3] = (slots[slot >> 3] as number) | (1 << (slot & 7));
+  }
+
+  endClaim(): void {
     this.add(-1);
-    if (--this.#reads === 0) this.readSlots = undefined;
+    if (--this.#claims === 0) this.claimedSlots = undefined;
   }
 
   countTags(tags: readonly string[], step: 1 | -1): void {

@@ -93,6 +93,8 @@ export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf'> {
   /** Whether this node is no member of a cluster. */
   readonly isAlone: boolean;
   readonly refusesWrites: () => boolean;
+  /** See turn/forwarding.ts. */
+  readonly missesLocks: () => boolean;
   /** Runs a dispatcher turn. */
   readonly turn: () => void;
   /** Like `fail`, for an internal request. */
@@ -212,6 +214,11 @@ export class LogLane implements LogRoute {
     return this.isCurrent() || reads.startStaleRead() || reads.acceptsStale(connection) || this.leased.coversAll();
   }
 
+  /** Whether its reads of keys must go through the log, where the leader keeps them clear of its slot locks. */
+  logsReads(connection: Connection): boolean {
+    return this.#options.missesLocks() && !connection.readsStale;
+  }
+
   waitsForPause(connection: Connection): boolean {
     return this.#stagedReads.waitsForPause(connection);
   }
@@ -246,10 +253,13 @@ export class LogLane implements LogRoute {
 
   /** Chooses the staged connections whose batches go to the log. */
   #chooseForLog(staged: StagedExchanges): void {
+    const readers = this.#options.missesLocks() ? this.#stagedReads.readersOfData() : undefined;
     let count = 0;
     for (let i = 0; i < staged.count; i++) {
       const { connection } = staged.at(i);
-      connection.log.takeTurn(connection.hasStagedWrites || connection.isInLog || connection.log.deferred.length !== 0);
+      const follows = connection.isInLog || connection.log.deferred.length !== 0;
+      const isLoggedReader = readers?.has(connection.id) === true && this.logsReads(connection);
+      connection.log.takeTurn(connection.hasStagedWrites || follows || isLoggedReader);
       if (connection.log.takesTurn) count++;
     }
     if (count !== 0) this.#earlier?.noteStaged();

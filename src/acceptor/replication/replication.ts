@@ -137,6 +137,7 @@ export class Replication {
       commitsBatches: options.tail !== undefined && dispatcher.dispatch !== 'ring',
       isAlone: options.isAlone,
       refusesWrites: () => server.gate.writeRefusal !== undefined,
+      missesLocks: () => dispatcher.forwarding?.missesLocks === true,
       slices: server.slices,
       now: server.now,
       // In a partitioned cluster, an earlier request of the same read may have written here through another node.

@@ -45,7 +45,7 @@ export class LargeRequests {
     const { log } = this.#dispatcher;
     const { muted } = connection.replyMode;
     this.#dispatcher.turn();
-    if (log !== undefined && this.#isWrite(frame)) {
+    if (log !== undefined && (this.#isWrite(frame) || log.logsReads(connection))) {
       this.#propose(log, connection, frame, shard, muted);
       return;
     }

@@ -39,6 +39,7 @@ export interface LogRoute {
   };
   readBarrier(): ReadBarrier;
   mayRead(connection: Connection): boolean;
+  logsReads(connection: Connection): boolean;
   waitsForPause(connection: Connection): boolean;
   takeTurn(staged: StagedExchanges): void;
   proposeLarge(connection: Connection, write: LargeWrite): void;

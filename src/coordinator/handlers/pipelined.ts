@@ -19,6 +19,8 @@ import { WRITING_ANYWHERE } from '../../engine/layout/routes.js';
 import { TAG_BYTES_MAX } from '../../engine/layout/tags.js';
 import { isInvalidation } from '../partition/routing/route-table.js';
 import { awaitsForwarded } from '../partition/routing/send-window.js';
+import { splitOf } from '../partition/routing/split.js';
+import { mayPush } from '../transactions/eval/may-reach.js';
 import { mayOverlapOwn, mayOverlapPlain, staysHere } from '../transactions/multi/divert.js';
 import type { TransactionParts } from '../transactions/multi/parts.js';
 
@@ -45,12 +47,14 @@ function mustFollow(
   command: Command,
   request: AcceptorRequest,
 ): boolean {
-  const { readSlots, writing } = connection.forwarded;
+  const { claimedSlots, writing } = connection.forwarded;
   if (mayRenewTag(connection, command, request)) return true;
-  // An MGET that is repeated must not see the effects of later requests (transactions/split/quiet-read.ts).
-  if (readSlots !== undefined && command.name !== 'mget') return true;
+  // These learn only from their routes whether they can overlap with such requests, and else wait by themselves.
+  const mayClaim = command.name === 'multi' || command.name === 'exec' || splitOf(command) !== undefined;
+  if (claimedSlots !== undefined && !mayClaim) return true;
   // Whoever pops an element may look for what was written before it, in any group.
-  return writing === WRITING_ANYWHERE && server.routing.isDivided && wakes(command) && command.name !== 'restore';
+  if (writing !== WRITING_ANYWHERE || !server.routing.isDivided) return false;
+  return runsScript(command) ? mayPush(server, command, request.args) : wakes(command);
 }
 
 const mayForward = ({ routing }: TransactionParts, connection: Connection): boolean =>

@@ -7,14 +7,16 @@ import { FRAME_ARGC, FRAME_COMMAND } from "../layout/batch";
 import { ROUTE_ELSEWHERE, ROUTE_HERE, SLOT_BINS } from "../layout/bins";
 import {
   COMMAND_BLOCKING, COMMAND_DENY_OOM, COMMAND_FEEDS, COMMAND_FLAGS, COMMAND_LOCAL, COMMAND_NOT_LOADING,
-  COMMAND_PAUSABLE, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_UNIT, COMMAND_WRITE,
+  COMMAND_PAUSABLE, COMMAND_QUEUEING, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM, COMMAND_UNIT,
+  COMMAND_WRITE,
 } from "../layout/command";
 import { CONN_CLUSTERED, CONN_DATABASE, CONN_FLAGS, CONN_SCREENED } from "../layout/connection";
 import { BIN_SLOTS } from "../layout/placement";
+import { QUEUEING_NEVER } from "../layout/queue";
 import {
   DATABASE_LOCKS, LOCK_FREE, LOCK_SHARED, PLACE_AWAY, PLACE_CROSS, PLACE_KEYED, PLACE_REACHING, PLACE_ROUTE_SHIFT,
-  PLACE_SCATTERED, ROUTES_BINS, ROUTES_CHECKS_LOCKS, ROUTES_CHECKS_READS, ROUTES_CHECKS_TAGS, ROUTES_DIVIDED,
-  ROUTES_LOCKS, ROUTES_NEAR, ROUTES_READING, ROUTES_WRITING, WRITING_ANYWHERE,
+  PLACE_SCATTERED, ROUTES_BINS, ROUTES_CHECKS_CLAIMS, ROUTES_CHECKS_LOCKS, ROUTES_CHECKS_TAGS, ROUTES_CLAIMED,
+  ROUTES_DIVIDED, ROUTES_LOCKS, ROUTES_NEAR, ROUTES_WRITING, WRITING_ANYWHERE,
 } from "../layout/routes";
 import { commandEntry } from "./commands";
 import { forward } from "./forward";
@@ -85,27 +87,36 @@ function mayGiveTags(id: u32, flags: u32): bool {
   return id == CACHE_SET || id == CACHE_LEASE || id == RESTORE || (flags & COMMAND_LOCAL) != 0;
 }
 
+/** Notes where a request goes that may write. Returns whether the connection now has writes for several groups. */
+@inline
+function noteWrite(flags: u32, place: u32): bool {
+  if ((flags & (COMMAND_WRITE | COMMAND_LOCAL)) == 0) return false;
+  const routes: usize = framer().routes;
+  const earlier: u32 = load<u8>(routes, ROUTES_WRITING);
+  const own = (place & (PLACE_KEYED | PLACE_SCATTERED)) == PLACE_KEYED ? (place >> PLACE_ROUTE_SHIFT) + 1 : WRITING_ANYWHERE;
+  const all = earlier == 0 || earlier == own ? own : WRITING_ANYWHERE;
+  store<u8>(routes, all, ROUTES_WRITING);
+  return all == WRITING_ANYWHERE;
+}
+
 /**
- * Notes where a write goes. Returns false if the request must wait for the connection's earlier ones: a push for writes in
- * other groups, which its consumer may look for, and anything for an MGET that may read its keys again.
+ * Returns false if the request may have to wait for the connection's earlier ones (handlers/pipelined.ts): a push or a
+ * script for writes in other groups, and anything for a request that has claimed its slots. An import's RESTOREs do not wait.
  */
 @inline
 function keepsOrder(id: u32, flags: u32, place: u32): bool {
   const routes: usize = framer().routes;
-  if ((flags & (COMMAND_WRITE | COMMAND_LOCAL)) != 0) {
-    const earlier: u32 = load<u8>(routes, ROUTES_WRITING);
-    const own = (place & (PLACE_KEYED | PLACE_SCATTERED)) == PLACE_KEYED ? (place >> PLACE_ROUTE_SHIFT) + 1 : WRITING_ANYWHERE;
-    const all = earlier == 0 || earlier == own ? own : WRITING_ANYWHERE;
-    store<u8>(routes, all, ROUTES_WRITING);
-    if (all == WRITING_ANYWHERE && (flags & PUSHES) == PUSHES && id != RESTORE) return false;
+  // MULTI and EXEC count for nothing: a transaction's writes are noted as they are queued.
+  if ((<u32>load<u8>(commandEntry(id), COMMAND_QUEUEING) & QUEUEING_NEVER) == 0 && noteWrite(flags, place)) {
+    if ((flags & COMMAND_UNIT) != 0 || ((flags & PUSHES) == PUSHES && id != RESTORE)) return false;
   }
-  return load<u8>(routes, ROUTES_CHECKS_READS) == 0 || ((flags & COMMAND_LOCAL) == 0 && !isBeingRead(routes));
+  return load<u8>(routes, ROUTES_CHECKS_CLAIMS) == 0 || ((flags & COMMAND_LOCAL) == 0 && !isClaimed(routes));
 }
 
-function isBeingRead(routes: usize): bool {
+function isClaimed(routes: usize): bool {
   for (let key = firstKey(frameAt); key != 0; key = nextKey(frameAt, key)) {
     const slot = slotOfArgument(keyArgument(key));
-    if (((<u32>load<u8>(routes + (slot >> 3), ROUTES_READING) >> (slot & 7)) & 1) != 0) return true;
+    if (((<u32>load<u8>(routes + (slot >> 3), ROUTES_CLAIMED) >> (slot & 7)) & 1) != 0) return true;
   }
   return false;
 }
@@ -137,8 +148,9 @@ export function checkOwner(connection: usize, id: u32, flags: u32, args: u32): u
 }
 
 /** Whether the sealed request may join a transaction unchecked. EXEC finds the transaction's group. */
-export function mayQueue(connection: usize): bool {
+export function mayQueue(connection: usize, flags: u32): bool {
   const place = locateFrame(frameAt, load<u8>(connection, CONN_DATABASE));
+  noteWrite(flags, place);
   const isClustered = (<u32>load<u16>(connection, CONN_FLAGS) & CONN_CLUSTERED) != 0;
   return (place & (PLACE_CROSS | PLACE_REACHING | (isClustered ? PLACE_AWAY : 0))) == 0;
 }

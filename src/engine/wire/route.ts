@@ -175,7 +175,7 @@ function queueRequest(connection: usize, id: u32, entry: usize, flags: u32, argc
   }
   // SELECT is among the acceptor's commands.
   const mayReach = mayReachLeaderless(f, id) || (f.hasLeaderless && (flags & COMMAND_LOCAL) != 0);
-  const isPlaced = !mayReach && (f.routes == 0 || mayQueue(connection));
+  const isPlaced = !mayReach && (f.routes == 0 || mayQueue(connection, flags));
   const frame = addToQueue(connection, entry, size);
   if (frame == 0) {
     f.brokenReason = BROKEN_TOO_LARGE;

@@ -18,6 +18,7 @@ import {
   BATCH_FRAMES,
   BATCH_HEADER,
   BATCH_REMOTE,
+  BATCH_SIZE,
   BATCH_STALE,
   FRAME_COMMAND,
   FRAME_SIZE,
@@ -84,6 +85,18 @@ export class StagedReads {
 
   waitsForPause(connection: Connection): boolean {
     return this.#awaitingPause.has(connection);
+  }
+
+  /** The ids of the connections that have staged more than PING and its like. */
+  readersOfData(): Set<number> {
+    const { engine, ports } = this.#options;
+    const readers = new Set<number>();
+    for (const { shard } of ports) {
+      eachStaged(engine, shard, (batch, id) => {
+        if (!touchesNoData(engine, batch, engine.wordAt(batch + BATCH_SIZE))) readers.add(id);
+      });
+    }
+    return readers;
   }
 
   /** On the leader, whose shards have applied the log: lets this turn's reads run, unless they meet a key that is due. */

@@ -71,8 +71,13 @@ export function randomKey(all: Everywhere, { bins, database }: Scope, random: nu
   });
 }
 
+/** Throws unless the owners of the bins answer. */
+export async function requireOwners(all: Everywhere, { bins }: Scope): Promise<void> {
+  await all.askOwners(bins, 0, ['dbsize']);
+}
+
 export async function flushKeys(all: Everywhere, scope: Scope, request: Request): Promise<void> {
   // With a group down, nothing is flushed.
-  await all.askOwners(scope.bins, 0, ['dbsize']);
+  await requireOwners(all, scope);
   await cover(all, scope, request);
 }

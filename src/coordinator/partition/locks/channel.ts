@@ -5,7 +5,7 @@
 import type { Client } from '../../../acceptor/clients/client.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { IncomingLinks } from '../links/incoming.js';
-import { Call, encodeRequests, errorOf, groupRequest, type Received, type Words } from '../routing/call.js';
+import { Call, encodeRequests, errorOf, groupRequest, Pipeline, type Received, type Words } from '../routing/call.js';
 import { GROUP_DOWN } from '../routing/forwarded.js';
 import type { OwnConnection } from '../routing/own-connection.js';
 import type { BorrowedRelay } from '../routing/relays.js';
@@ -22,9 +22,31 @@ export interface Dialect {
   readonly protocol: number;
 }
 
+/** Requests of which only the last reply matters, such as a transaction. */
+export interface Placed {
+  readonly channel: Channel;
+  readonly requests: readonly Words[];
+}
+
+export interface Sending {
+  readonly dialect: Dialect;
+  readonly writes: boolean;
+  /** The unit has all its locks and no further step, so each group may release its own as soon as it has answered. */
+  readonly isLast?: boolean;
+}
+
 export interface Channel extends LockChannel {
   /** Sends the lists of requests in one pipeline, and resolves to the last reply of each. */
-  ask(lists: readonly (readonly Words[])[], dialect: Dialect, writes: boolean): Promise<Received[]>;
+  ask(lists: readonly (readonly Words[])[], how: Sending): Promise<Received[]>;
+}
+
+/** Sends on all channels at once, and on each in this order. */
+export async function askAll(all: readonly Placed[], how: Sending): Promise<Received[]> {
+  const byChannel = new Map<Channel, (readonly Words[])[]>();
+  for (const { channel, requests } of all) byChannel.getOrInsertComputed(channel, () => []).push(requests);
+  const received = await Promise.all(byChannel.entries().map(([channel, lists]) => channel.ask(lists, how)));
+  const replies = new Map(byChannel.keys().map((channel, i) => [channel, (received[i] as Received[]).reverse()]));
+  return all.map(({ channel }) => replies.get(channel)?.pop() as Received);
 }
 
 export interface LocalLocks {
@@ -57,8 +79,8 @@ export class LocalChannel implements Channel {
     return this.isClosed ? new Failure(GROUP_DOWN) : this.#locks.lock(this.#own.client, { ...call, node: this.#node });
   }
 
-  async ask(lists: readonly (readonly Words[])[], { database, protocol }: Dialect): Promise<Received[]> {
-    const replies = await this.#own.ask(lists, database, protocol);
+  async ask(lists: readonly (readonly Words[])[], { dialect }: Sending): Promise<Received[]> {
+    const replies = await this.#own.ask(lists, dialect.database, dialect.protocol);
     if (this.isClosed) await this.#ended();
     return replies;
   }
@@ -77,6 +99,7 @@ export class RemoteChannel implements Channel {
   #dialect: Dialect;
   /** The relay goes to the leader, and has the dialect that it was opened with. */
   #isReusable = true;
+  #hasUnlocked = false;
 
   constructor(server: ForwardingParts, client: Client, borrowed: BorrowedRelay, dialect: Dialect, node: string) {
     this.#server = server;
@@ -102,21 +125,24 @@ export class RemoteChannel implements Channel {
     return outcome;
   }
 
-  async ask(lists: readonly (readonly Words[])[], dialect: Dialect, writes: boolean): Promise<Received[]> {
-    const changes: Words[] = [];
-    if (dialect.database !== this.#dialect.database) changes.push(['select', [dialect.database]]);
-    if (dialect.protocol !== this.#dialect.protocol) changes.push(['hello', [dialect.protocol]]);
+  async ask(lists: readonly (readonly Words[])[], { dialect, writes, isLast }: Sending): Promise<Received[]> {
+    const changes: Words[][] = [];
+    if (dialect.database !== this.#dialect.database) changes.push([['select', [dialect.database]]]);
+    if (dialect.protocol !== this.#dialect.protocol) changes.push([['hello', [dialect.protocol]]]);
     this.#isReusable &&= changes.length === 0;
     this.#dialect = dialect;
-    const all = changes.length === 0 ? lists : [changes.slice(0, 1), changes.slice(1), ...lists];
+    const all = [...changes, ...lists];
     const chunks = await this.#server.slices.run(encodeRequests(all.flat()));
-    // The relay is pinned, so no call is sent twice, and the first can carry the bytes of all.
-    const calls = all
-      .filter(({ length }) => length !== 0)
-      .map(({ length: count }, i) => new Call(this.#client.connection, i === 0 ? chunks : [], { writes, count }));
-    for (const call of calls) this.#borrowed.relay.send(call);
-    const replies = await Promise.all(calls.map(({ reply }) => reply));
-    return replies.slice(changes.length);
+    const pipeline = new Pipeline(this.#client.connection, chunks, all, writes);
+    this.#borrowed.relay.send(pipeline);
+    if (isLast) this.#unlock();
+    return (await pipeline.replies).slice(changes.length);
+  }
+
+  #unlock(): void {
+    if (this.#hasUnlocked) return;
+    this.#hasUnlocked = true;
+    this.#borrowed.relay.send(new Call(this.#client.connection, UNLOCK, { writes: false, count: 0 }));
   }
 
   end(): void {
@@ -125,7 +151,7 @@ export class RemoteChannel implements Channel {
       relay.close();
       return;
     }
-    relay.send(new Call(this.#client.connection, UNLOCK, { writes: false, count: 0 }));
+    this.#unlock();
     relay.isPinned = false;
     end();
   }

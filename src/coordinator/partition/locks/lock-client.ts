@@ -63,6 +63,8 @@ interface Open<Channel> {
   isInDoubt: boolean;
 }
 
+type Missing = readonly (readonly [GroupId, readonly LockId[]])[];
+
 export class LockClient<Channel extends LockChannel> {
   readonly #ports: LockClientPorts<Channel>;
   readonly #isShared: boolean;
@@ -74,6 +76,8 @@ export class LockClient<Channel extends LockChannel> {
   hasEffects = false;
   /** It has needed a further lock since then. */
   hasLockedLate = false;
+  /** For a unit that has something better to do than to wait for other holders. */
+  waitLimitMs = Number.POSITIVE_INFINITY;
   #deadline: number | undefined;
   #attempts = 0;
   #failures = 0;
@@ -199,13 +203,14 @@ export class LockClient<Channel extends LockChannel> {
     const { now, periodMs, timeoutMs } = this.#ports;
     for (;;) {
       // Mostly nobody else wants the locks, and one round trip gets them all.
-      const isFirst = this.#attempts === 0 && this.#open.size === 0 && this.#missing().length > 1;
-      const outcome = await (isFirst ? this.#takeAtOnce(0) : this.#takeInOrder());
+      const missing = this.#missing();
+      const isFirst = this.#attempts === 0 && this.#open.size === 0 && missing.length > 1;
+      const outcome = await (isFirst ? this.#takeAtOnce(missing, 0) : this.#takeInOrder(missing));
       if (outcome === 'granted') return outcome;
       this.#attempts++;
       const isDown = outcome instanceof Failure && ++this.#failures >= FAILURES_MAX;
-      const graceMs = outcome === 'busy' ? (QUEUE_TIMEOUTS - 1) * timeoutMs : 0;
-      if (isDown || now() > (this.#deadline as number) + graceMs) return outcome;
+      const limitMs = outcome === 'busy' ? Math.min(QUEUE_TIMEOUTS * timeoutMs, this.waitLimitMs) : timeoutMs;
+      if (isDown || now() > (this.#deadline as number) - timeoutMs + limitMs) return outcome;
       assert(!this.hasEffects, 'only a unit that has not written releases its locks to take them again');
       const hasRead = this.#steps !== 0;
       if (hasRead) await this.#ports.beforeRelease();
@@ -222,7 +227,7 @@ export class LockClient<Channel extends LockChannel> {
     const until = now() + (this.#held.has(ESCALATION_LOCK) ? timeoutMs : LATE_PERIODS * periodMs);
     for (;;) {
       // Each wait is short, because the leader cannot tell meanwhile whether this node has frozen.
-      const outcome = await this.#takeAtOnce(periodMs);
+      const outcome = await this.#takeAtOnce(this.#missing(), periodMs);
       if (outcome !== 'busy' && outcome !== 'elsewhere') return outcome;
       if (now() > until) return outcome;
       this.#hasAdvanced = true;
@@ -235,7 +240,7 @@ export class LockClient<Channel extends LockChannel> {
   }
 
   /** The missing locks by group, in the order in which all units take them. */
-  #missing(): [GroupId, LockId[]][] {
+  #missing(): Missing {
     const { ownerOf } = this.#ports;
     const byGroup = new Map<GroupId, LockId[]>();
     for (const lock of this.wanted) {
@@ -246,18 +251,19 @@ export class LockClient<Channel extends LockChannel> {
     return [...byGroup].sort(([a], [b]) => (rank(a) < rank(b) ? -1 : 1));
   }
 
-  async #takeAtOnce(waitMs: number): Promise<LockOutcome> {
-    const outcomes = await Promise.all(this.#missing().map(([group, locks]) => this.#take(group, locks, waitMs)));
+  async #takeAtOnce(missing: Missing, waitMs: number): Promise<LockOutcome> {
+    const outcomes = await Promise.all(missing.map(([group, locks]) => this.#take(group, locks, waitMs)));
     const refusals = outcomes.filter((outcome) => outcome !== 'granted' && outcome !== 'skipped');
     return refusals.find((outcome) => outcome !== 'busy') ?? refusals[0] ?? 'granted';
   }
 
   /** A unit without locks keeps nobody waiting, so it stays in the queue for long. */
-  async #takeInOrder(): Promise<LockOutcome> {
+  async #takeInOrder(missing: Missing): Promise<LockOutcome> {
     const { timeoutMs, periodMs } = this.#ports;
     const patienceMs = Math.min(PATIENCE_MS * 2 ** this.#attempts, periodMs);
-    for (const [group, locks] of this.#missing()) {
-      const outcome = await this.#take(group, locks, this.#held.size === 0 ? timeoutMs : patienceMs);
+    for (const [group, locks] of missing) {
+      const waitMs = Math.min(this.#held.size === 0 ? timeoutMs : patienceMs, this.waitLimitMs);
+      const outcome = await this.#take(group, locks, waitMs);
       if (outcome !== 'granted' && outcome !== 'skipped') return outcome;
       this.#hasAdvanced = true;
     }

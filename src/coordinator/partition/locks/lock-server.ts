@@ -10,12 +10,12 @@ import { assert } from '../../../base/assert.js';
 import type { PermitNews, PermitStep } from '../../../rings/messages/consensus.js';
 import type { LockId } from './lock-id.js';
 import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer } from './lock-protocol.js';
-import { type Holder, type LockRequest, LockTable, type Waiter } from './lock-table.js';
+import { type Holder, type LockRequest, LockTable, type Mark, type Waiter } from './lock-table.js';
 
 export interface LockServerPorts<Connection> {
   readonly periodMs: () => number;
   readonly setTimer: SetTimer;
-  readonly mark: (lock: LockId, mode: number) => void;
+  readonly mark: Mark;
   /** Whether this node's group serves the lock's slot, and no move has closed it. */
   readonly isHere: (lock: LockId) => boolean;
   /** Whether the writes that this node has begun so far have ended, or do so in time. */
@@ -59,7 +59,7 @@ export class LockServer<Connection> {
 
   /** A holder's requests never wait, because they use only the slots that it has locked. */
   isHolder(connection: Connection): boolean {
-    return (this.#sessions.get(connection)?.locks.size ?? 0) !== 0;
+    return (this.#sessions.get(connection)?.locks.length ?? 0) !== 0;
   }
 
   blocks(request: Pick<Waiter, 'locks' | 'isRead'>): boolean {
@@ -94,7 +94,7 @@ export class LockServer<Connection> {
   #answer(session: Session, call: LockCall): LockReply | Promise<LockReply> {
     const { isHere, settle, confirm } = this.#ports;
     const ifHeld = (holds: boolean, otherwise: LockReply): LockReply =>
-      holds && session.locks.size !== 0 ? 'granted' : otherwise;
+      holds && session.locks.length !== 0 ? 'granted' : otherwise;
     if (call.locks.length === 0) return confirm().then((isConfirmed) => ifHeld(isConfirmed, 'elsewhere'));
     if (!call.locks.every(isHere)) return 'elsewhere';
     return andThen(this.#request(session, call), (reply) =>
@@ -104,8 +104,13 @@ export class LockServer<Connection> {
 
   #sessionOf(connection: Connection, { isShared, node }: LockCall): Session {
     const session = this.#sessions.get(connection) ?? {
-      ...{ isShared, node, locks: new Set<LockId>() },
-      ...{ pending: undefined, calls: 0, activity: undefined, idlePeriods: 0 },
+      isShared,
+      node,
+      locks: [],
+      pending: undefined,
+      calls: 0,
+      activity: undefined,
+      idlePeriods: 0,
     };
     this.#sessions.set(connection, session);
     if (!this.#isExpiring) this.#scheduleExpiry();
@@ -122,7 +127,7 @@ export class LockServer<Connection> {
         resolve(reply);
       };
       const grant = (): void => end('granted');
-      session.pending = { holder: session, locks, isUrgent: isUrgent || session.locks.size !== 0, grant, end };
+      session.pending = { holder: session, locks, isUrgent: isUrgent || session.locks.length !== 0, grant, end };
       this.#table.request(session.pending);
       if (session.pending === undefined) return;
       this.#askForPermit();
@@ -147,7 +152,7 @@ export class LockServer<Connection> {
   }
 
   #revoke(isRevoked: (session: Session) => boolean): void {
-    const revoked = [...this.#sessions].filter(([, session]) => session.locks.size !== 0 && isRevoked(session));
+    const revoked = [...this.#sessions].filter(([, session]) => session.locks.length !== 0 && isRevoked(session));
     for (const [connection] of revoked) {
       this.#ports.close(connection);
       this.unlock(connection);
@@ -158,7 +163,7 @@ export class LockServer<Connection> {
   async drain(ms: number): Promise<void> {
     const reserved = this.reserve({ locks: undefined, isRead: false }, ms);
     this.#refuse(
-      [...this.#sessions.values()].filter(({ locks }) => locks.size === 0),
+      [...this.#sessions.values()].filter(({ locks }) => locks.length === 0),
       'elsewhere',
     );
     (await reserved)?.();
@@ -166,7 +171,7 @@ export class LockServer<Connection> {
 
   /** Call when the routes have changed. */
   followRoutes(): void {
-    const isGone = (locks: Iterable<LockId>): boolean => ![...locks].every(this.#ports.isHere);
+    const isGone = (locks: readonly LockId[]): boolean => !locks.every(this.#ports.isHere);
     const sessions = [...this.#sessions.values()];
     this.#refuse(
       sessions.filter(({ pending }) => isGone(pending?.locks ?? [])),
@@ -183,7 +188,7 @@ export class LockServer<Connection> {
       session.idlePeriods = activity !== undefined && activity === session.activity ? session.idlePeriods + 1 : 0;
       session.activity = activity;
     }
-    const isSilent = ({ idlePeriods, locks }: Session): boolean => idlePeriods >= IDLE_PERIODS && locks.size !== 0;
+    const isSilent = ({ idlePeriods, locks }: Session): boolean => idlePeriods >= IDLE_PERIODS && locks.length !== 0;
     // The other requests of a frozen node would each get the lock in turn, and keep it for as long.
     const nodes = new Set(sessions.filter(isSilent).map(({ node }) => node));
     this.#refuse(

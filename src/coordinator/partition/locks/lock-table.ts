@@ -5,18 +5,19 @@
  * moment in which it begins. Waiters go before new holders, so a plain command waits for one holder at most.
  */
 import { assert } from '../../../base/assert.js';
-import { LOCK_EXCLUSIVE, LOCK_FREE, LOCK_SHARED } from '../../../engine/layout/routes.js';
+import { LOCK_EXCLUSIVE, LOCK_FREE, LOCK_SHARED, LOCKS } from '../../../engine/layout/routes.js';
 import type { LockId } from './lock-id.js';
 
 export interface Holder {
   /** It only reads, so other readers may go on. */
   readonly isShared: boolean;
   /** Only the table changes this. */
-  readonly locks: Set<LockId>;
+  readonly locks: LockId[];
 }
 
 export interface LockRequest {
   readonly holder: Holder;
+  /** At least one. */
   readonly locks: readonly LockId[];
   /** Others may be waiting for this holder, so it must not wait for their turn. */
   readonly isUrgent: boolean;
@@ -31,6 +32,9 @@ export interface Waiter {
   readonly wake: () => void;
 }
 
+/** Learns each change of the locks' mode (LOCK_...). */
+export type Mark = (locks: readonly LockId[], mode: number) => void;
+
 /** The slots of some waiters or requests. */
 class Wanted {
   readonly #locks = new Set<LockId>();
@@ -42,26 +46,29 @@ class Wanted {
   }
 
   hasAny(locks: readonly LockId[]): boolean {
-    return this.#isAll || locks.some((lock) => this.#locks.has(lock));
+    return this.#isAll || (this.#locks.size !== 0 && locks.some((lock) => this.#locks.has(lock)));
   }
 }
 
 export class LockTable {
-  readonly #mark: (lock: LockId, mode: number) => void;
-  readonly #held = new Map<LockId, Holder[]>();
+  readonly #mark: Mark;
+  /** By lock: its exclusive holder, and how often it is among the locks of shared ones. */
+  readonly #writers = new Array<Holder | undefined>(LOCKS).fill(undefined);
+  readonly #readers = new Uint32Array(LOCKS);
+  /** Those that have any lock. */
+  #holders = 0;
   /** The urgent ones are first. */
   #queue: LockRequest[] = [];
   readonly #asleep = new Set<Waiter>();
   readonly #awake = new Set<Waiter>();
   #isOpen = false;
 
-  /** `mark` learns each change of a lock's mode (LOCK_...). */
-  constructor(mark: (lock: LockId, mode: number) => void) {
+  constructor(mark: Mark) {
     this.#mark = mark;
   }
 
   get hasLocks(): boolean {
-    return this.#held.size !== 0;
+    return this.#holders !== 0;
   }
 
   get hasRequests(): boolean {
@@ -79,8 +86,8 @@ export class LockTable {
   }
 
   #conflicts(lock: LockId, isShared: boolean, own?: Holder): boolean {
-    const first = this.#held.get(lock)?.[0];
-    return first !== undefined && first !== own && !(isShared && first.isShared);
+    const writer = this.#writers[lock];
+    return writer === undefined ? !isShared && this.#readers[lock] !== 0 : writer !== own;
   }
 
   /** `grant` may be called before this returns. */
@@ -97,15 +104,15 @@ export class LockTable {
   }
 
   release(holder: Holder): void {
-    for (const lock of holder.locks) {
-      const others = (this.#held.get(lock) as Holder[]).filter((one) => one !== holder);
-      if (others.length !== 0) this.#held.set(lock, others);
-      else {
-        this.#held.delete(lock);
-        this.#mark(lock, LOCK_FREE);
-      }
+    const locks = holder.locks.splice(0);
+    const isFreed = (lock: LockId): boolean => {
+      this.#writers[lock] = undefined;
+      return !holder.isShared || --(this.#readers[lock] as number) === 0;
+    };
+    if (locks.length !== 0) {
+      this.#holders--;
+      this.#mark(locks.filter(isFreed), LOCK_FREE);
     }
-    holder.locks.clear();
     this.#review();
   }
 
@@ -144,18 +151,22 @@ export class LockTable {
         wanted.add(locks);
         return true;
       }
-      for (const lock of locks) if (!holder.locks.has(lock)) this.#take(holder, lock);
+      this.#take(holder, locks);
       granted.push(request);
       return false;
     });
     for (const { grant } of granted) grant();
   }
 
-  #take(holder: Holder, lock: LockId): void {
-    const others = this.#held.get(lock) ?? [];
-    assert(others.length === 0 || (holder.isShared && (others[0] as Holder).isShared), 'only readers share a lock');
-    this.#held.set(lock, [...others, holder]);
-    holder.locks.add(lock);
-    this.#mark(lock, holder.isShared ? LOCK_SHARED : LOCK_EXCLUSIVE);
+  #take(holder: Holder, locks: readonly LockId[]): void {
+    if (holder.locks.length === 0) this.#holders++;
+    for (const lock of locks) {
+      assert(!this.#conflicts(lock, holder.isShared, holder), 'only readers share a lock');
+      if (this.#writers[lock] === holder) continue;
+      if (holder.isShared) (this.#readers[lock] as number)++;
+      else this.#writers[lock] = holder;
+      holder.locks.push(lock);
+    }
+    this.#mark(locks, holder.isShared ? LOCK_SHARED : LOCK_EXCLUSIVE);
   }
 }

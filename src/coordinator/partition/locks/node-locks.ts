@@ -92,8 +92,8 @@ export class NodeLocks {
     this.#granted = new LockServer({
       periodMs: () => this.#periodMs,
       setTimer,
-      mark: (lock, mode) => {
-        table.markLock(lock, mode);
+      mark: (locks, mode) => {
+        table.markLocks(locks, mode);
         server.acceptor.states.set(SLOTS_LOCKED, this.#granted.hasLocks);
       },
       isHere: (lock) => routes.groups.isPartitioned && table.routeOfBin(binOfLock(lock)) === ROUTE_HERE,
@@ -134,6 +134,13 @@ export class NodeLocks {
 
   get leads(): boolean {
     return this.#server.replication()?.status?.role === 'leader';
+  }
+
+  /** Whether split units may be at work in this group, which has another leader. */
+  get areElsewhere(): boolean {
+    const { config, gate } = this.#server;
+    const maySplit = this.#routes.table.isDivided && config.current.clusterCrossSlot === 'split';
+    return maySplit && !this.leads && gate.downError === undefined;
   }
 
   /**

@@ -75,12 +75,85 @@ export class Call implements Forwarded {
 
   fail(_which?: 'all' | 'writes', down = GROUP_DOWN): void {
     this.#left = 0;
-    this.#resolve(new Failure(this.writes && this.tries !== 0 ? UNKNOWN_OUTCOME : down));
+    this.#resolve(failureOf(this, down));
   }
 }
 
+/** Lists of requests on a connection that is never replaced. Only the last reply of each list is kept. */
+export class Pipeline implements Forwarded {
+  readonly sender: Connection;
+  readonly writes: boolean;
+  readonly isPatient = false;
+  readonly replies: Promise<Received[]>;
+  tries = 0;
+  readonly #requests: readonly Uint8Array[];
+  readonly #lists: readonly (readonly Words[])[];
+  readonly #received: Received[] = [];
+  /** The answered requests of the present list. */
+  #answered = 0;
+  #pieces: Buffer[] = [];
+  #resolve: (replies: Received[]) => void = () => {};
+
+  /** `requests` are the encoded lists, none of which is empty. */
+  constructor(
+    sender: Connection,
+    requests: readonly Uint8Array[],
+    lists: readonly (readonly Words[])[],
+    writes: boolean,
+  ) {
+    this.sender = sender;
+    this.writes = writes;
+    this.#requests = requests;
+    this.#lists = lists;
+    this.replies = new Promise((resolve) => {
+      this.#resolve = resolve;
+    });
+  }
+
+  get isDone(): boolean {
+    return this.#received.length === this.#lists.length;
+  }
+
+  rewind(): readonly Uint8Array[] {
+    return this.#requests;
+  }
+
+  get #isKept(): boolean {
+    return this.#answered + 1 === this.#lists[this.#received.length]?.length;
+  }
+
+  take(piece: Buffer): void {
+    if (this.#isKept) this.#pieces.push(copyOf(piece, 0, piece.length));
+  }
+
+  answer(bytes: Buffer, start: number, end: number): void {
+    if (!this.#isKept) {
+      this.#answered++;
+      return;
+    }
+    this.#pieces.push(copyOf(bytes, start, end));
+    this.#received.push(this.#pieces);
+    this.#pieces = [];
+    this.#answered = 0;
+    if (this.isDone) this.#resolve(this.#received);
+  }
+
+  flush(): void {}
+
+  fail(_which?: 'all' | 'writes', down = GROUP_DOWN): void {
+    const failure = failureOf(this, down);
+    while (!this.isDone) this.#received.push(failure);
+    this.#resolve(this.#received);
+  }
+}
+
+const failureOf = ({ writes, tries }: Forwarded, down: string): Failure =>
+  new Failure(writes && tries !== 0 ? UNKNOWN_OUTCOME : down);
+
 /** A command's full name, such as `xgroup|create`, and its arguments. */
 export type Words = readonly [name: string, args: readonly Word[]];
+
+export const transaction = (commands: readonly Words[]): Words[] => [['multi', []], ...commands, ['exec', []]];
 
 /**
  * The chunks of the request that is being encoded. All calls share them, because a writer per request would cost more
@@ -98,7 +171,7 @@ export function* encodeRequests(requests: Iterable<Words>): Steps<Uint8Array[]> 
   const chunks: Uint8Array[] = [];
   let words = 0;
   for (const [name, args] of requests) {
-    const names = name.split('|');
+    const names = name.includes('|') ? name.split('|') : [name];
     writer.begin(names.length + args.length);
     for (const word of names) writer.word(word);
     for (const arg of args) {
@@ -107,8 +180,8 @@ export function* encodeRequests(requests: Iterable<Words>): Steps<Uint8Array[]> 
       chunks.push(...takeWritten());
       yield;
     }
-    chunks.push(...takeWritten());
   }
+  chunks.push(...takeWritten());
   return chunks;
 }
 

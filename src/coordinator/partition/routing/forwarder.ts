@@ -18,13 +18,13 @@ import {
   BUNDLE_COUNT,
   BUNDLE_ROUTE,
   ROUTES_BUNDLE,
+  ROUTES_CHECKS_CLAIMS,
   ROUTES_CHECKS_LOCKS,
-  ROUTES_CHECKS_READS,
   ROUTES_CHECKS_TAGS,
+  ROUTES_CLAIMED,
   ROUTES_FORWARD_LIMIT,
   ROUTES_NOW,
   ROUTES_QUIET_COMMAND,
-  ROUTES_READING,
   ROUTES_WRITING,
 } from '../../../engine/layout/routes.js';
 import { bufferOver } from '../../../shards/wasm/buffer-over.js';
@@ -47,6 +47,7 @@ const GROUP = commandId('group');
 interface Locks {
   binds(connection: Connection): boolean;
   readonly knowsWrites: boolean;
+  readonly areElsewhere: boolean;
 }
 
 export class Forwarder implements Forwarding, BundleHost {
@@ -80,11 +81,11 @@ export class Forwarder implements Forwarding, BundleHost {
     unsigned[(address + ROUTES_FORWARD_LIMIT) >>> 2] = Math.max(forwarded.limit - forwarded.count, 1);
     bytes[address + ROUTES_CHECKS_TAGS] = Number(forwarded.tags !== undefined);
     bytes[address + ROUTES_CHECKS_LOCKS] = Number(locks?.binds(connection) === true);
-    bytes[address + ROUTES_CHECKS_READS] = Number(forwarded.readSlots !== undefined);
-    if (forwarded.readSlots !== undefined) bytes.set(forwarded.readSlots, address + ROUTES_READING);
+    bytes[address + ROUTES_CHECKS_CLAIMS] = Number(forwarded.claimedSlots !== undefined);
+    if (forwarded.claimedSlots !== undefined) bytes.set(forwarded.claimedSlots, address + ROUTES_CLAIMED);
+    const isIdle = connection.exchanges.length === 0 && connection.staged === 0 && connection.queue === undefined;
     // Another node has put its clients' requests in order.
-    const isOrdered = connection.hops !== 0 || (connection.exchanges.length === 0 && connection.staged === 0);
-    bytes[address + ROUTES_WRITING] = isOrdered ? 0 : forwarded.writing;
+    bytes[address + ROUTES_WRITING] = isIdle || connection.hops !== 0 ? 0 : forwarded.writing;
     const takesQuiet = connection.hops !== 0 && locks?.knowsWrites === true;
     halves[(address + ROUTES_QUIET_COMMAND) >>> 1] = takesQuiet ? GROUP : 0;
     if (takesQuiet) unsigned[(address + ROUTES_NOW) >>> 2] = monotonic();
@@ -113,6 +114,10 @@ export class Forwarder implements Forwarding, BundleHost {
     }
     if (bundles !== 0) waitAtLimit(connection);
     return bundles;
+  }
+
+  get missesLocks(): boolean {
+    return this.#locks()?.areElsewhere === true;
   }
 
   maySendMore(connection: Connection): boolean {

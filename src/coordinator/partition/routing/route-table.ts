@@ -93,13 +93,16 @@ export class RouteTable {
     return address;
   }
 
-  /** Tells the framer a slot lock's mode (LOCK_...). */
-  markLock(lock: number, mode: number): void {
+  /** Tells the framer the mode of these slot locks (LOCK_...). */
+  markLocks(locks: readonly number[], mode: number): void {
     const { bytes, unsigned } = this.#engine;
-    const at = this.address + ROUTES_LOCKS + lock;
-    if (bytes[at] === LOCK_EXCLUSIVE && lock < DATABASE_LOCKS)
-      unsigned[((this.address + ROUTES_WRITTEN_AT) >>> 2) + lock] = monotonic();
-    bytes[at] = mode;
+    const now = monotonic() >>> 0;
+    for (const lock of locks) {
+      const at = this.address + ROUTES_LOCKS + lock;
+      if (bytes[at] === LOCK_EXCLUSIVE && lock < DATABASE_LOCKS)
+        unsigned[((this.address + ROUTES_WRITTEN_AT) >>> 2) + lock] = now;
+      bytes[at] = mode;
+    }
   }
 
   /** Tells the framer that holders may have written any slot until now. */

@@ -30,7 +30,7 @@ import { Relays } from './relays.js';
 import { type Request, RouteTable, routeOf } from './route-table.js';
 import { awaitsForwarded } from './send-window.js';
 import { settleRequests } from './settle.js';
-import { type Here, isShort, SingleForwarder, type SingleParts } from './single-forwarder.js';
+import { type Here, isShort, mayWrite, SingleForwarder, type SingleParts } from './single-forwarder.js';
 import { splitOf } from './split.js';
 
 /** A request that has been passed on this often is passed on again only by a node that is up to date with its log. */
@@ -196,14 +196,19 @@ export class Routing {
     if (refusal !== undefined) return refusal;
     if (!isDivisible && this.table.isCross(place)) return ways.underLocks;
     if ((place & PLACE_SCATTERED) !== 0) return this.#planScattered(client, command, request, ways, isolates);
-    if (connection.forwarded.readSlots !== undefined)
-      return async () => void (await this.singles.afterEarlier(connection));
+    if (connection.forwarded.claimedSlots !== undefined) return this.planAfterEarlier(connection);
     // Plain commands share a relay, as in the framer. Otherwise the end of a move would open a link for every client
     // that it has held.
     const mayShare = command.place === 'shard' && !blocks(command) && (place & PLACE_REACHING) === 0;
     const forward = (group: GroupId): Promise<Answer> =>
       this.singles[mayShare ? 'forwardShared' : 'forward'](group, client, command, request.args);
-    return this.planFor(connection, place, forward) ?? this.planForLocks(connection, () => [[command, request]]);
+    // Not every such read can go through the log, so a follower has the leader run it.
+    const isForLeader = isolates && !mayWrite(command) && this.#server.replication()?.lane.logsReads(connection);
+    const here = (): Plan =>
+      isForLeader && !connection.isMemcached
+        ? ways.underLocks
+        : this.planForLocks(connection, () => [[command, request]]);
+    return this.planFor(connection, place, forward) ?? here();
   }
 
   /** For an MGET, DEL or the like whose keys have several routes. */
@@ -273,6 +278,11 @@ export class Routing {
     return new Failure(`MOVED ${place & PLACE_SLOT} ${endpoint}:${port}`);
   }
 
+  /** The plan to route a request again once the connection's earlier ones are answered. */
+  planAfterEarlier(connection: Connection): Plan {
+    return async () => void (await this.singles.afterEarlier(connection));
+  }
+
   /** Makes the client's current command wait for its earlier requests, and the later ones for its reply. */
   runAlone(connection: Connection): Promise<void> | undefined {
     connection.onProposed = undefined;
@@ -288,7 +298,7 @@ export class Routing {
     const first = plan();
     // After a change of the routes, the request could overtake those that have taken the old one.
     if (connection.forwarded.count !== 0 && (awaitsForwarded(connection) || first === WAIT))
-      return this.#takeAway(connection, plan, async () => void (await this.singles.afterEarlier(connection)));
+      return this.#takeAway(connection, plan, this.planAfterEarlier(connection));
     return first === undefined || first instanceof Failure ? first : this.#takeAway(connection, plan, first);
   }
 

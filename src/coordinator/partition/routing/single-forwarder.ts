@@ -72,7 +72,7 @@ const mayBlock = (command: Command, args: readonly Uint8Array[]): boolean =>
 export const mayWrite = (command: Command): boolean =>
   command.flags.has('write') || (runsScript(command) && !command.flags.has('readonly'));
 
-const bytesOf = (chunks: readonly Uint8Array[]): number => chunks.reduce((sum, { length }) => sum + length, 0);
+export const bytesOf = (chunks: readonly Uint8Array[]): number => chunks.reduce((sum, { length }) => sum + length, 0);
 
 /** Whether a request is short enough to be encoded in one step, and to share a relay. */
 export const isShort = (args: readonly Uint8Array[]): boolean =>

@@ -105,7 +105,7 @@ export class Requests {
     let isReadable = false;
     this.#order.add(client, {
       way: () => {
-        if (this.#writers.writesLately(run)) return this.#writingWay;
+        if (this.#writers.writesLately(run) || this.#log.lane.logsReads(connection)) return this.#writingWay;
         // A short read keeps its place behind its client's writes by going along with them.
         const goesAlong = this.#log.lane.takesReads(connection) && connection.isInLog;
         // A script that writes must not lose its place while it waits to be tried as a read.

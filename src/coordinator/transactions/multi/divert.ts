@@ -7,13 +7,21 @@ import type { Client } from '../../../acceptor/clients/client.js';
 import type { Answer } from '../../../acceptor/clients/handler.js';
 import type { Watcher } from '../../../acceptor/clients/watcher.js';
 import type { CommandQueue } from '../../../acceptor/connection/command-queue.js';
+import type { Connection } from '../../../acceptor/connection/connection.js';
+import { wakes } from '../../../config/commands/blocking.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import { type Command, subcommandByName } from '../../../config/commands/table.js';
 import { ROUTE_HERE, ROUTE_WAIT } from '../../../engine/layout/bins.js';
-import { COMMAND_LOCAL, COMMAND_WRITE } from '../../../engine/layout/command.js';
-import { PLACE_AWAY, PLACE_CROSS, PLACE_REACHING, PLACE_SLOT } from '../../../engine/layout/routes.js';
+import { COMMAND_FEEDS, COMMAND_LOCAL, COMMAND_UNIT, COMMAND_WRITE } from '../../../engine/layout/command.js';
+import {
+  PLACE_AWAY,
+  PLACE_CROSS,
+  PLACE_REACHING,
+  PLACE_SLOT,
+  WRITING_ANYWHERE,
+} from '../../../engine/layout/routes.js';
 import { readFrame } from '../../../rings/messages/frames.js';
-import { Raw } from '../../../rings/messages/value.js';
+import { Failure, Raw } from '../../../rings/messages/value.js';
 import { lockOfSlot } from '../../partition/locks/lock-id.js';
 import type { GroupId } from '../../partition/protocol/map.js';
 import { answerOf, groupRequest, type Words } from '../../partition/routing/call.js';
@@ -22,7 +30,7 @@ import type { ExclusiveRelay } from '../../partition/routing/relays.js';
 import { hasKeys, joinPlaces, type Request, routeOf } from '../../partition/routing/route-table.js';
 import type { Diversion, Plan } from '../../partition/routing/routing.js';
 import { mayWrite } from '../../partition/routing/single-forwarder.js';
-import { mayReach } from '../eval/may-reach.js';
+import { mayPush, mayReach } from '../eval/may-reach.js';
 import { mayHaveLostRights } from './conditions.js';
 import type { TransactionParts } from './parts.js';
 import { detachQueue, execAbort, nullReply } from './state.js';
@@ -41,11 +49,23 @@ interface Queued {
 /** Commands without keys whose result does not depend on the node or the connection that runs them. */
 const PORTABLE: readonly string[] = ['publish', 'spublish', 'unwatch', 'time'];
 
-/** Whether the transaction certainly may run here. */
-export function staysHere({ routing, acceptor }: Parts, { connection, watcher }: Client, queue: CommandQueue): boolean {
+/** Whether the transaction must wait for the earlier replies unless it is split, as in handlers/pipelined.ts. */
+function mustFollow(server: Parts, { exchanges, forwarded }: Connection, queue: CommandQueue): boolean {
+  if (forwarded.claimedSlots !== undefined) return true;
+  if (exchanges.length === 0 || forwarded.writing !== WRITING_ANYWHERE) return false;
+  const pushes = (frame: number): boolean => {
+    const command = queue.commandOf(frame);
+    return runsScript(command) ? mayPush(server, command, readQueued(server, queue, frame).args) : wakes(command);
+  };
+  return queue.has(COMMAND_FEEDS | COMMAND_UNIT) && queue.frames().some(pushes);
+}
+
+/** Whether the transaction certainly may run here, and now. */
+export function staysHere(server: Parts, { connection, watcher }: Client, queue: CommandQueue): boolean {
+  const { routing, acceptor } = server;
   const mayMeetLock = routing.mayMeetLock(connection);
   if (!routing.isDivided) return !mayMeetLock;
-  if (watcher !== undefined || queue.has(COMMAND_LOCAL)) return false;
+  if (watcher !== undefined || queue.has(COMMAND_LOCAL) || mustFollow(server, connection, queue)) return false;
   const { exports } = acceptor.engine;
   const database = acceptor.records.database(connection);
   let place = 0;
@@ -53,8 +73,9 @@ export function staysHere({ routing, acceptor }: Parts, { connection, watcher }:
     const own = exports.locateFrame(frame, database);
     if (own === 0 || (mayMeetLock && exports.meetsLock(frame, database) !== 0)) return false;
     place = joinPlaces(place, own);
+    if ((place & (PLACE_CROSS | PLACE_AWAY)) !== 0) return false;
   }
-  return (place & (PLACE_CROSS | PLACE_AWAY)) === 0;
+  return true;
 }
 
 /** Under `cluster-cross-slot refuse`, the manual promises that a writing transaction waits for earlier plain commands. */
@@ -87,12 +108,12 @@ export function divertExec(server: Parts, client: Client, queue: CommandQueue): 
   if (queue.hasFailed || staysHere(server, client, queue)) return undefined;
   const { routing } = server;
   const { connection } = client;
-  return routing.carryOut(
-    connection,
-    () =>
-      (routing.isDivided ? planExec(server, client, queue) : undefined) ??
-      routing.planForLocks(connection, () => queuedRequests(server, queue)),
-  );
+  return routing.carryOut(connection, () => {
+    const plan = routing.isDivided ? planExec(server, client, queue) : undefined;
+    if (routing.isDivided && !(plan instanceof Failure) && mustFollow(server, connection, queue))
+      return routing.planAfterEarlier(connection);
+    return plan ?? routing.planForLocks(connection, () => queuedRequests(server, queue));
+  });
 }
 
 function* queuedRequests(server: Parts, queue: CommandQueue): Generator<[Command, Request]> {

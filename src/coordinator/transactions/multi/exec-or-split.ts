@@ -8,7 +8,7 @@ import type { CommandQueue } from '../../../acceptor/connection/command-queue.js
 import { settled, type Work } from '../../../acceptor/scheduling/work.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import { COMMAND_UNIT } from '../../../engine/layout/command.js';
-import type { Words } from '../../partition/routing/call.js';
+import { transaction, type Words } from '../../partition/routing/call.js';
 import { BEYOND_SLOT } from '../../partition/routing/refusals.js';
 import { mayReach } from '../eval/may-reach.js';
 import { followConfined } from '../eval/split.js';
@@ -39,11 +39,8 @@ export function* execOrSplit<Parts extends TransactionParts>(
   const watcher = first === BEYOND_SLOT ? client.watcher : undefined;
   if (watcher !== undefined) client.watcher = undefined;
   if (connection.queue === queue) discardTransaction(server, client);
-  const requests = (): Words[] => [
-    ['multi', []],
-    ...scripts.map(({ command, args }) => server.routing.singles.withSource(command, args)),
-    ['exec', []],
-  ];
+  const requests = (): Words[] =>
+    transaction(scripts.map(({ command, args }) => server.routing.singles.withSource(command, args)));
   const hasNoKeys = commands.every(({ command, words }) => runsScript(command) && words[1] === '0');
   const answer = isUncertain
     ? yield* settled(followConfined(context, first, hasNoKeys ? requests : undefined))

@@ -99,7 +99,7 @@ function* runAdmitted<Parts extends TransactionParts>(
   const { server } = context;
   const writes = queue.has(COMMAND_WRITE | COMMAND_UNIT);
   const transaction = new MixedTransaction(context, queue, handlers);
-  const answer = yield* needsLog(server, queue) ? logMixed(transaction) : transaction.submit();
+  const answer = yield* needsLog(context, queue) ? logMixed(transaction) : transaction.submit();
   if (writes) yield* settled(server.blocking.afterServing(undefined));
   return answer;
 }
@@ -114,8 +114,10 @@ function stepsToPlace(queue: CommandQueue | undefined): number {
   return queue === undefined || queue.length > SHORT_COMMANDS ? 0 : STEPS_PER_COMMAND * (queue.length + 1);
 }
 
-function needsLog(server: TransactionParts, queue: CommandQueue): boolean {
-  return server.replication() !== undefined && queue.has(COMMAND_WRITE | COMMAND_UNIT);
+function needsLog({ server, connection }: Context, queue: CommandQueue): boolean {
+  const log = server.replication();
+  const loggedReads = log?.lane.logsReads(connection) ? COMMAND_NOT_LOADING : 0;
+  return log !== undefined && queue.has(COMMAND_WRITE | COMMAND_UNIT | loggedReads);
 }
 
 /**
@@ -141,18 +143,19 @@ function* routeAndAdmit(context: Context, queue: CommandQueue, givesUp?: () => b
 }
 
 /** Waits until the transaction may run. Returns EXEC's reply if it may not. */
-function* admit({ server, client, connection }: Context, queue: CommandQueue): Work<Answer | undefined> {
+function* admit(context: Context, queue: CommandQueue): Work<Answer | undefined> {
+  const { server, client, connection } = context;
   const { longLocks } = server.dispatcher;
   if (longLocks.busy.overlaps(queue.shards())) return execAbort(longLocks.busyError);
   if (queue.hasFailed) return new Failure('EXECABORT Transaction discarded because of previous errors.');
   const waits =
-    server.pause.mode !== undefined && ((yield* mayWrite(server, client, queue)) || needsLog(server, queue));
+    server.pause.mode !== undefined && ((yield* mayWrite(server, client, queue)) || needsLog(context, queue));
   while (waits && server.pause.mode !== undefined) {
     if (client.isGone || !(yield* settled(server.pause.waitForEnd(client)))) return NO_REPLY;
   }
-  let error = gateRefusal(server, connection, queue) ?? (needsLog(server, queue) ? server.gate.downError : undefined);
+  let error = gateRefusal(server, connection, queue) ?? (needsLog(context, queue) ? server.gate.downError : undefined);
   const reads = queue.has(COMMAND_NOT_LOADING) || client.watcher !== undefined;
-  if (reads && !needsLog(server, queue)) error ??= (yield* settled(readBarrier(server, connection)))?.text;
+  if (reads && !needsLog(context, queue)) error ??= (yield* settled(readBarrier(server, connection)))?.text;
   // A disconnect has ended the client's watches, so the transaction would run unguarded.
   if (client.isGone) return NO_REPLY;
   return error === undefined ? undefined : execAbort(error);

@@ -12,7 +12,9 @@ import { type Command, subcommandByName } from '../../../config/commands/table.j
 import { textOfBytes } from '../../../config/index.js';
 import { COMMAND_PAUSABLE, COMMAND_UNIT } from '../../../engine/layout/command.js';
 import { ACCESS_READ } from '../../../engine/layout/rights.js';
+import { FrameArguments } from '../../../rings/messages/frames.js';
 import { Failure } from '../../../rings/messages/value.js';
+import { copyOf } from '../../../shards/wasm/copy.js';
 import { decodeArguments } from '../../request/decode-arguments.js';
 import { failureOf } from '../../request/measure.js';
 import { DEFINITION_BYTES_MAX } from '../../search/create.js';
@@ -42,10 +44,20 @@ const ARGS_PER_STEP = 128;
 /** The commands, with arguments that outlive the queue. */
 export function* copyQueue(server: TransactionParts, queue: CommandQueue): Steps<QueuedCommand[]> {
   const commands: QueuedCommand[] = [];
+  let copied = 0;
   for (const frame of queue.frames()) {
-    const { command, args: views } = yield* decodeQueued(server, queue, frame);
+    const cursor = new FrameArguments(server.acceptor.engine.bytes, frame);
     const args: Uint8Array[] = [];
-    for (const arg of views) if (args.push(arg) % ARGS_PER_STEP === 0) yield;
+    for (; cursor.left !== 0; cursor.skip()) {
+      const arg = cursor.peek();
+      args.push(copyOf(arg, 0, arg.length));
+      if (++copied % ARGS_PER_STEP === 0) yield;
+    }
+    const outer = queue.commandOf(frame);
+    const hasSubcommand = outer.subcommands.size !== 0 && args.length !== 0;
+    const command = hasSubcommand
+      ? (subcommandByName(outer, textOfBytes(args.shift() as Uint8Array)) as Command)
+      : outer;
     commands.push({ command, args, words: lazyArray((i) => textOfBytes(args[i] as Uint8Array), 0, args.length) });
   }
   return commands;

@@ -3,9 +3,10 @@
  * *series* is the same commands for many keys, and is one step.
  */
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
-import { latin1 } from '../../../config/commands/ascii.js';
+import { slotOf } from '../../../base/slots.js';
+import { toLatin1 } from '../../../base/system/bytes.js';
 import { runsScript } from '../../../config/commands/queueing.js';
-import { NO_SLOT, slotOfRequest } from '../../../config/commands/request-slot.js';
+import { commonSlot, NO_SLOT } from '../../../config/commands/request-slot.js';
 import { lockOfSlot } from '../../partition/locks/lock-id.js';
 import { MAY_REACH } from '../../partition/routing/refusals.js';
 import { hasKeys } from '../../partition/routing/route-table.js';
@@ -42,7 +43,8 @@ export function* partsOf(commands: readonly QueuedCommand[], database: number, i
   for (const queued of commands) {
     const { command, args } = queued;
     const keyed = hasKeys(command) && !runsScript(command);
-    const slot = keyed ? (database === 0 ? slotOfRequest(command, args) : 0) : NO_SLOT;
+    const keys = keysOf(command, args);
+    const slot = keyed ? (database === 0 ? keys.map((key) => slotOf(key)).reduce(commonSlot, NO_SLOT) : 0) : NO_SLOT;
     if (slot < 0 || slot !== parts.at(-1)?.slot)
       parts.push({
         commands: [],
@@ -60,7 +62,7 @@ export function* partsOf(commands: readonly QueuedCommand[], database: number, i
     part.bytes += args.reduce((sum, { length }) => sum + length + WORD_BYTES, 0);
     part.isPlain &&= command.place === 'shard' && !MAY_REACH.includes(command.name) && part.bytes <= SHARED_MAX;
     reachesAny ||= runsScript(command);
-    for (const key of keysOf(command, args)) noteKey(parts, lastUses, key);
+    for (const key of keys) noteKey(parts, lastUses, key);
     yield;
   }
   for (const part of reachesAny ? parts : []) part.isReused = ALWAYS;
@@ -70,7 +72,7 @@ export function* partsOf(commands: readonly QueuedCommand[], database: number, i
 /** Adds a key to the last part. `lastUses` has the index of the last part with each key. */
 function noteKey(parts: readonly Part[], lastUses: Map<string, number>, key: Uint8Array): void {
   const part = parts.at(-1) as Part;
-  const name = latin1(key);
+  const name = toLatin1(key);
   const index = lastUses.get(name) ?? -1;
   const earlier = parts[index];
   if (earlier !== undefined && earlier !== part) {
@@ -90,6 +92,13 @@ export function nextParts(parts: readonly Part[], from: number): Part[] {
   for (let bytes = 0; isLike(parts[end]) && (bytes < SHARED_MAX || end - from < SERIES_MIN); end++)
     bytes += (parts[end] as Part).bytes;
   return parts.slice(from, end - from < SERIES_MIN ? from + 1 : end);
+}
+
+/** The parts of a transaction that is one series. Undefined for any other. */
+export function* soleSeries(commands: readonly QueuedCommand[], database: number): Steps<Part[] | undefined> {
+  if (commands.length < SERIES_MIN) return undefined;
+  const parts = yield* partsOf(commands, database, true);
+  return parts.length >= SERIES_MIN && nextParts(parts, 0).length === parts.length ? parts : undefined;
 }
 
 /**

@@ -30,13 +30,15 @@ import { mayFailPartly, planLocks, prepareSplit, SplitScript } from '../eval/spl
 import { nameOf } from '../scripts/needs.js';
 import type { ScriptParts } from '../scripts/scripts.js';
 import type { ScriptThread } from '../scripts/threads/thread.js';
-import { dialectOf } from '../split/command.js';
+import type { Batch } from '../split/cohort.js';
 import { failedPartWay, isInterruption } from '../split/errors.js';
-import { ALWAYS, keysOf, locksOfCall, type SlotStep, SplitUnit } from '../split/unit.js';
+import { requestsOf } from '../split/lifetimes.js';
+import { runBatch } from '../split/pipelined-batches.js';
+import { ALWAYS, dialectOf, keysOf, locksOfCall, type SlotStep, SplitUnit } from '../split/unit.js';
 import { runLocal } from './local-commands.js';
 import type { TransactionParts } from './parts.js';
 import { checkAgain, prepareScript, type QueuedCommand } from './queued-command.js';
-import { isWrapped, nextParts, type Part, partsOf, stepOf, writes } from './split-parts.js';
+import { isWrapped, nextParts, type Part, partsOf, soleSeries, stepOf, writes } from './split-parts.js';
 import { execAbort, nullReply } from './state.js';
 import { areUnchanged, watchedLocks } from './watched.js';
 
@@ -102,10 +104,29 @@ export class SplitTransaction<Parts extends TransactionParts> {
       const refusal = yield* checkAgain(server, client, queued);
       if (refusal !== undefined) return execAbort(refusal.text);
     }
+    const series = this.#watcher === undefined ? yield* soleSeries(this.#commands, this.#dialect.database) : undefined;
+    if (series !== undefined) return yield* settled(runBatch(this.#context, this.#batchOf(series)));
     server.routing.crossSlot.splitUnits++;
     yield* settled(server.routing.runAlone(connection));
     connection.command.setDiverted(true);
     return yield* this.#runLocked();
+  }
+
+  #batchOf(series: readonly Part[]): Batch {
+    const { server, client } = this.#context;
+    for (const { command, args } of this.#commands) server.routing.singles.forbidCaching(client, command, args);
+    return {
+      slots: series.map(({ slot }) => slot),
+      bytes: series.reduce((sum, { bytes }) => sum + bytes, 0),
+      writes: writes(series[0] as Part),
+      place: (channelOf) =>
+        series.map((part) => ({ channel: channelOf(part.slot), requests: requestsOf(stepOf(part, 0)) })),
+      answer: (replies) => {
+        this.#reply = [Buffer.from(`*${this.#commands.length}\r\n`)];
+        const error = this.#take(series, replies);
+        return error === undefined ? new Pieces(this.#reply) : this.#failure(error);
+      },
+    };
   }
 
   *#runLocked(): Work<Answer> {
@@ -293,7 +314,8 @@ export class SplitTransaction<Parts extends TransactionParts> {
         this.#mayHaveWritten ||= part.commands.some(({ command, args }) => mayFailPartly(command, args, error));
         continue;
       }
-      const reply = Buffer.concat(received as Buffer[]);
+      const pieces = received as Buffer[];
+      const reply = pieces.length === 1 ? (pieces[0] as Buffer) : Buffer.concat(pieces);
       this.#reply.push(isWrapped(part) ? reply.subarray(reply.indexOf('\n') + 1) : reply);
       this.#mayHaveWritten ||= writes(part);
     }

@@ -3,7 +3,7 @@ import { assert } from '../../../base/assert.js';
 
 type Splitting = Pick<typeof import('./exec-or-split.js'), 'execOrSplit'> &
   Pick<typeof import('../eval/split.js'), 'splitIfNeeded'> &
-  Pick<typeof import('../split/command.js'), 'splitCommand'> &
+  Pick<typeof import('../split/command.js'), 'splitCommand' | 'onAllKeys'> &
   Pick<typeof import('../split/blocking.js'), 'splitBlocking'> &
   Pick<typeof import('../split/quiet-read.js'), 'readQuietly'>;
 
@@ -11,14 +11,15 @@ let loaded: Splitting | undefined;
 
 /** A node of a cluster calls this at its start. */
 export async function loadSplitting(): Promise<void> {
-  const [{ execOrSplit }, { splitIfNeeded }, { splitCommand }, { splitBlocking }, { readQuietly }] = await Promise.all([
-    import('./exec-or-split.js'),
-    import('../eval/split.js'),
-    import('../split/command.js'),
-    import('../split/blocking.js'),
-    import('../split/quiet-read.js'),
-  ]);
-  loaded = { execOrSplit, splitIfNeeded, splitCommand, splitBlocking, readQuietly };
+  const [{ execOrSplit }, { splitIfNeeded }, { splitCommand, onAllKeys }, { splitBlocking }, { readQuietly }] =
+    await Promise.all([
+      import('./exec-or-split.js'),
+      import('../eval/split.js'),
+      import('../split/command.js'),
+      import('../split/blocking.js'),
+      import('../split/quiet-read.js'),
+    ]);
+  loaded = { execOrSplit, splitIfNeeded, splitCommand, onAllKeys, splitBlocking, readQuietly };
 }
 
 export function splitting(): Splitting {

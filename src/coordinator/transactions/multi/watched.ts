@@ -12,7 +12,7 @@ import { PLACE_SCATTERED } from '../../../engine/layout/routes.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import { type LockId, locksOfRequest } from '../../partition/locks/lock-id.js';
 import type { GroupId } from '../../partition/protocol/map.js';
-import { answerOf, begins, errorOf, type Received, type Words } from '../../partition/routing/call.js';
+import { answerOf, begins, errorOf, type Received, transaction } from '../../partition/routing/call.js';
 import type { ExclusiveRelay } from '../../partition/routing/relays.js';
 import type { Request } from '../../partition/routing/route-table.js';
 import { type Diversion, type Plan, WAIT } from '../../partition/routing/routing.js';
@@ -32,10 +32,7 @@ interface Watched {
 }
 
 const WATCHED = new WeakMap<Watcher, Watched>();
-const EMPTY_TRANSACTION: Words[] = [
-  ['multi', []],
-  ['exec', []],
-];
+const EMPTY_TRANSACTION = transaction([]);
 
 function watchedBy(client: Client): Watched {
   client.watcher ??= new Watcher();

@@ -3,6 +3,7 @@
  * turn out to need splitting, so its client's later requests need not wait for it. Nor can it deadlock.
  * Any doubt counts against it.
  */
+import { wakes } from '../../../config/commands/blocking.js';
 import { commandByName } from '../../../config/commands/table.js';
 import { parse } from '../../lua/syntax/parser.js';
 import { type Expression, isMultiple, type Statement, type Variable } from '../../lua/syntax/tree.js';
@@ -19,25 +20,32 @@ const DOUBTFUL: readonly string[] = ['KEYS', 'redis', 'server', '_G', 'getfenv',
 /** The indexes in KEYS that a script uses as keys, or `any` if it computes some. Undefined if it may use other keys. */
 type UsedKeys = readonly number[] | 'any' | undefined;
 
-const verdicts = new WeakMap<Code, UsedKeys>();
-
-export function usedKeys(code: Code): UsedKeys {
-  if (!verdicts.has(code)) verdicts.set(code, code.source.length <= SOURCE_MAX ? examine(code.source) : undefined);
-  return verdicts.get(code);
+interface Verdict {
+  readonly keys: UsedKeys;
+  readonly callsPush: boolean;
 }
+
+const IN_DOUBT: Verdict = { keys: undefined, callsPush: true };
+const verdicts = new WeakMap<Code, Verdict>();
+
+export const usedKeys = (code: Code): UsedKeys => verdicts.getOrInsertComputed(code, examine).keys;
 
 export const keepsToDeclaredKeys = (code: Code): boolean => usedKeys(code) !== undefined;
 
-function examine(source: string): UsedKeys {
+/** Whether it may call a command that other clients wait for. */
+export const callsPush = (code: Code): boolean => verdicts.getOrInsertComputed(code, examine).callsPush;
+
+function examine({ source }: Code): Verdict {
+  if (source.length > SOURCE_MAX) return IN_DOUBT;
   const examination = new Examination();
   try {
-    if (!examination.allowsAll(parse(withoutShebang(source), '@user_script').main.block)) return undefined;
+    if (!examination.allowsAll(parse(withoutShebang(source), '@user_script').main.block)) return IN_DOUBT;
   } catch {
     // The run reports the syntax error.
-    return undefined;
+    return IN_DOUBT;
   }
   const used = [...examination.used];
-  return used.every((index) => typeof index === 'number') ? used : 'any';
+  return { keys: used.every((index) => typeof index === 'number') ? used : 'any', callsPush: examination.callsPush };
 }
 
 const isGlobal = (node: Expression, name: string): boolean => node.kind === 'global' && node.name === name;
@@ -56,6 +64,7 @@ class Examination {
   readonly #keys = new Map<Variable, unknown>();
   /** The same for the keys of the calls. */
   readonly used = new Set<unknown>();
+  callsPush = false;
 
   /** Checks the nodes in the fields or elements of `parent`. A variable refers back to its function, and is skipped. */
   allowsAll(parent: object): boolean {
@@ -103,6 +112,7 @@ class Examination {
     const command = commandByName(String(constantOf(words[0])));
     if (command === undefined || command.subcommands.size !== 0 || coversDatabase(command)) return false;
     if (command.name === 'select' || MAY_REACH.includes(command.name)) return false;
+    this.callsPush ||= wakes(command) || command.group === 'pubsub';
     return command.keys.every(({ first, last, step, counted, keyword }) => {
       if (counted !== undefined || keyword !== undefined || (last < 0 && isMultiple(words.at(-1)))) return false;
       const end = last < 0 ? words.length + last : first + last;

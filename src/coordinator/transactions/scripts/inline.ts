@@ -7,7 +7,7 @@
 import { performance } from 'node:perf_hooks';
 import type { Command } from '../../../config/commands/table.js';
 import type { Supervisor } from '../../lua/index.js';
-import { keepsToDeclaredKeys, usedKeys } from '../runner/declared-keys.js';
+import { callsPush, keepsToDeclaredKeys, usedKeys } from '../runner/declared-keys.js';
 import type { ScriptHost, ScriptResult } from '../runner/run.js';
 import type { Execution } from '../scheduler/execution.js';
 import { Abort, type AbortReason } from '../session/abort.js';
@@ -101,9 +101,10 @@ export class Inline implements ScriptHost, Supervisor {
   }
 
   readonly beforeCompile = checkSourceSize;
-  /** It is offered here because it needs Lua's parser, which is loaded with this file. */
+  /** These are offered here because they need Lua's parser, which is loaded with this file. */
   readonly keepsToDeclaredKeys = keepsToDeclaredKeys;
   readonly usedKeys = usedKeys;
+  readonly callsPush = callsPush;
 
   /**
    * Deep recursion needs the large stack of a script thread. An overflow in the engine would cost a shard its data, and

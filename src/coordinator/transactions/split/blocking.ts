@@ -13,11 +13,12 @@ import type { Command } from '../../../config/commands/table.js';
 import { Failure, Raw } from '../../../rings/messages/value.js';
 import { answerOf, isNull, type Received } from '../../partition/routing/call.js';
 import { named } from '../session/private-shard.js';
-import { beginAlone, type Context, dialectOf, onlyReply, underLocks } from './command.js';
+import { beginAlone, type Context, onlyReply, underLocks } from './command.js';
 import { decoded } from './copies.js';
 import { asFailure } from './errors.js';
 import { KeyChanges } from './key-changes.js';
 import type { SplitUnit, UnitParts } from './unit.js';
+import { dialectOf } from './unit.js';
 
 const XREVRANGE = named('xrevrange');
 const LAST_ENTRY = ['+', '-', 'count', '1'].map((word) => Buffer.from(word));

@@ -2,23 +2,23 @@
  * A plain client's command on keys of several slots, outside of transactions and scripts, under `cluster-cross-slot split`.
  * It is a unit of one call.
  *
- * Next: unit.ts. An MGET first tries to do without locks (quiet-read.ts), and a blocking command waits in blocking.ts.
+ * Next: unit.ts, or pipelined-batches.ts for an MSET, DEL or the like. An MGET first tries to do without locks (quiet-read.ts), and a blocking command waits in blocking.ts.
  */
 import { type Answer, type CommandContext, NO_REPLY } from '../../../acceptor/clients/handler.js';
+import { atOnce } from '../../../acceptor/scheduling/slices.js';
+import { slotOf } from '../../../base/slots.js';
 import { Failure } from '../../../rings/messages/value.js';
-import type { Dialect } from '../../partition/locks/channel.js';
+import type { Channel } from '../../partition/locks/channel.js';
 import type { NodeLocks } from '../../partition/locks/node-locks.js';
 import { answerOf, type Received } from '../../partition/routing/call.js';
-import { mayWrite } from '../../partition/routing/single-forwarder.js';
-import { failedPartWay } from './errors.js';
-import { locksOfCall, SplitUnit, type UnitParts } from './unit.js';
+import { bytesOf, isShort, mayWrite } from '../../partition/routing/single-forwarder.js';
+import { divide, type Share, splitOf } from '../../partition/routing/split.js';
+import type { Batch } from './cohort.js';
+import { asFailure, failedPartWay } from './errors.js';
+import { runBatch } from './pipelined-batches.js';
+import { dialectOf, joinReplies, keysOf, locksOfCall, type Sender, SplitUnit, type UnitParts } from './unit.js';
 
-export type Context = Pick<CommandContext<UnitParts>, 'server' | 'client' | 'connection' | 'command' | 'args'>;
-
-export function dialectOf({ server, connection }: Pick<Context, 'server' | 'connection'>): Dialect {
-  const { records } = server.acceptor;
-  return { database: records.database(connection), protocol: records.protocol(connection) };
-}
+export type Context = Sender & Pick<CommandContext<UnitParts>, 'command' | 'args'>;
 
 /** Runs `steps` with the locks of all the command's keys. */
 export async function underLocks(context: Context, steps: (unit: SplitUnit) => Promise<Answer>): Promise<Answer> {
@@ -43,7 +43,38 @@ export const onlyReply = (sent: readonly Received[] | Failure): Received =>
   sent instanceof Failure ? sent : (sent[0] as Received);
 
 export async function splitCommand(context: Context): Promise<Answer> {
-  const { command, args } = context;
+  const { server, client, command, args } = context;
+  if (splitOf(command) !== undefined && isShort(args) && dialectOf(context).database === 0) {
+    server.routing.singles.forbidCaching(client, command, args);
+    return runBatch(context, batchOf(context));
+  }
   await beginAlone(context);
   return underLocks(context, async (unit) => answerOf(onlyReply(await unit.call(command, args, dialectOf(context)))));
+}
+
+/** A flush, or KEYS and its like, whose reply comes from `read`. */
+export function onAllKeys(context: Context, read: () => Promise<Answer>): Promise<Answer> {
+  const { command, args } = context;
+  const dialect = dialectOf(context);
+  return underLocks(context, async (unit) => {
+    if (mayWrite(command)) return answerOf(onlyReply(await unit.call(command, args, dialect)));
+    return unit.readBeside(read, dialect).catch(asFailure);
+  });
+}
+
+/** An MSET, DEL or the like, which is divided among the groups. */
+function batchOf({ command, args }: Context): Batch {
+  const slots = keysOf(command, args).map((key) => slotOf(key));
+  let shares: readonly Share<Channel>[] = [];
+  return {
+    slots,
+    bytes: bytesOf(args),
+    writes: mayWrite(command),
+    place: (channelOf) => {
+      const channels = slots.map(channelOf).values();
+      shares = atOnce(divide(command, args, () => channels.next().value as Channel));
+      return shares.map(({ group: channel, args: words }) => ({ channel, requests: [[command.name, words]] }));
+    },
+    answer: (replies, dialect) => answerOf(atOnce(joinReplies(command, shares, replies, dialect))),
+  };
 }

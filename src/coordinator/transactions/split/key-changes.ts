@@ -5,7 +5,7 @@
 import { setTimeout as after } from 'node:timers/promises';
 import type { Client } from '../../../acceptor/clients/client.js';
 import { latin1 } from '../../../config/commands/ascii.js';
-import { errorOf, type Received, type Words } from '../../partition/routing/call.js';
+import { errorOf, type Received, transaction, type Words } from '../../partition/routing/call.js';
 import { OwnConnection } from '../../partition/routing/own-connection.js';
 import type { UnitParts } from './unit.js';
 
@@ -14,10 +14,7 @@ const ROUND_MS = 2000;
 /** The pause after an error. */
 const RETRY_MS = 100;
 /** Unlike UNWATCH, it leaves the relay to the key's group fit for the next round. */
-const END_WATCH: Words[] = [
-  ['multi', []],
-  ['exec', []],
-];
+const END_WATCH = transaction([]);
 
 export interface Round {
   /** Resolves once the key is watched. */

@@ -7,8 +7,15 @@
  */
 import { latin1 } from '../../../config/commands/ascii.js';
 import { Failure } from '../../../rings/messages/value.js';
-import type { Channel, Dialect } from '../../partition/locks/channel.js';
-import { elementsOf, errorOf, integerOf, type Received, type Words } from '../../partition/routing/call.js';
+import { askAll, type Channel, type Dialect } from '../../partition/locks/channel.js';
+import {
+  elementsOf,
+  errorOf,
+  integerOf,
+  type Received,
+  transaction,
+  type Words,
+} from '../../partition/routing/call.js';
 
 /** A postponed expiry is this far away. So a key outlives its TTL by this much if its holder dies. */
 const POSTPONED_MS = 2000;
@@ -58,9 +65,7 @@ interface Plan {
 
 const nameOf = (database: number, key: Uint8Array): string => `${database} ${latin1(key)}`;
 
-const transaction = (commands: readonly Words[]): Words[] => [['multi', []], ...commands, ['exec', []]];
-
-const requestsOf = ({ commands, isTransaction }: Step): readonly Words[] =>
+export const requestsOf = ({ commands, isTransaction }: Step): readonly Words[] =>
   isTransaction ? transaction(commands) : commands;
 
 const postponing = (key: Uint8Array): Words[] => [
@@ -93,8 +98,13 @@ export class Lifetimes {
     return this.#mayPostpone && this.#nearFrom <= this.#clocks.elapsed();
   }
 
-  isPostponed(database: number, key: Uint8Array): boolean {
-    return this.#find(database, key)?.expiresAt !== undefined;
+  /**
+   * Whether a step on this key becomes a transaction that also handles its expiry. After a write, the key could otherwise
+   * expire before the unit has asked.
+   */
+  wraps(database: number, key: Uint8Array, isReused: Step['isReused'], writes: boolean): boolean {
+    const lifetime = this.#find(database, key);
+    return lifetime?.expiresAt !== undefined || (writes && (lifetime !== undefined || isReused(key)));
   }
 
   #find(database: number, key: Uint8Array): Lifetime | undefined {
@@ -122,17 +132,9 @@ export class Lifetimes {
     const { channel } = step;
     const known = (key: Uint8Array): Lifetime | undefined => this.#find(dialect.database, key);
     const keys = step.keys.filter((key) => step.isReused(key) || known(key) !== undefined);
-    if (keys.some((key) => this.isPostponed(dialect.database, key))) return this.#planRestored(step, keys, dialect);
+    if (keys.some((key) => this.wraps(dialect.database, key, step.isReused, writes)))
+      return this.#planRestored(step, keys, dialect);
     const sentAt = this.#clocks.elapsed();
-    if (writes && this.#mayPostpone) {
-      // Requests that arrive together get into one entry of the log, and so run at one time.
-      const lists = [requestsOf(step), ...keys.flatMap(postponing).map((words) => [words])];
-      const read = ([reply, ...times]: readonly Received[]): Received => {
-        this.#notePostponed(keys, times, { channel, dialect, sentAt });
-        return reply as Received;
-      };
-      return { channel, lists, read };
-    }
     const unknown = keys.filter((key) => known(key) === undefined);
     const read = (replies: readonly Received[]): Received => {
       for (const [i, key] of unknown.entries()) {
@@ -232,19 +234,11 @@ async function sendByDialect(lifetimes: readonly Lifetime[], plan: (lifetime: Li
 }
 
 async function sendAll(plans: readonly Plan[], dialect: Dialect, writes: boolean): Promise<Received[]> {
-  const replies = new Map<Plan, Received>();
-  const send = async ([channel, some]: [Channel, Plan[]]): Promise<void> => {
-    const received = await channel.ask(
-      some.flatMap(({ lists }) => lists),
-      dialect,
-      writes,
-    );
-    let at = 0;
-    for (const plan of some) {
-      replies.set(plan, plan.read(received.slice(at, at + plan.lists.length)));
-      at += plan.lists.length;
-    }
-  };
-  await Promise.all([...Map.groupBy(plans, ({ channel }) => channel)].map(send));
-  return plans.map((plan) => replies.get(plan) as Received);
+  const all = plans.flatMap(({ channel, lists }) => lists.map((requests) => ({ channel, requests })));
+  const replies = await askAll(all, { dialect, writes });
+  let end = 0;
+  return plans.map(({ lists: { length }, read }) => {
+    end += length;
+    return read(replies.slice(end - length, end));
+  });
 }

@@ -19,7 +19,9 @@ import { elementsOf, errorOf, groupRequest, type Received } from '../../partitio
 import { waitForReplies } from '../../partition/routing/send-window.js';
 import { type Here, runShare } from '../../partition/routing/single-forwarder.js';
 import { divide, type Share } from '../../partition/routing/split.js';
-import { type Context, dialectOf, onlyReply, underLocks } from './command.js';
+import { type Context, onlyReply, splitCommand, underLocks } from './command.js';
+import { followsBatch } from './pipelined-batches.js';
+import { dialectOf } from './unit.js';
 
 /** The bounds of the time for which the slots must have been quiet, in milliseconds. */
 const [QUIET_MIN_MS, QUIET_MAX_MS] = [10, 1000];
@@ -31,7 +33,7 @@ const KILLED = new Failure('ERR the client was killed');
 /** Of this node's recent MGETs. */
 let slowestMs = 0;
 
-/** By connection: resolves when its latest MGET has its first replies, to the repetition that it has joined, if any. */
+/** By connection: resolves when its latest MGET in flight has its first replies, to the repetition that it has joined, if any. */
 const LATEST = new WeakMap<Connection, Promise<Repetition | undefined>>();
 
 const isDown = (reply: Received): boolean => errorOf(reply)?.startsWith('CLUSTERDOWN ') === true;
@@ -39,14 +41,15 @@ const isDown = (reply: Received): boolean => errorOf(reply)?.startsWith('CLUSTER
 export function readQuietly(context: Context, ownerOf: (slot: number) => GroupId, here: Here): Promise<Answer> {
   const { server, connection, command, args } = context;
   const { forwarded } = connection;
-  const earlier = forwarded.readSlots === undefined ? undefined : LATEST.get(connection);
+  if (followsBatch(connection, args)) return splitCommand(context);
+  const earlier = LATEST.get(connection);
   const { promise, resolve } = Promise.withResolvers<Repetition | undefined>();
   LATEST.set(connection, promise);
-  const slots = forwarded.beginRead();
+  forwarded.beginClaim();
   const shares = atOnce(
     divide(command, args, (key) => {
       const slot = slotOf(key);
-      slots[slot >> 3] = (slots[slot >> 3] as number) | (1 << (slot & 7));
+      forwarded.claim(slot);
       return ownerOf(slot);
     }),
   );
@@ -60,7 +63,8 @@ export function readQuietly(context: Context, ownerOf: (slot: number) => GroupId
       if (final instanceof Failure) return final;
       return await server.routing.singles.joinShares(context.client, command, args, shares, final);
     } finally {
-      forwarded.endRead();
+      if (LATEST.get(connection) === promise) LATEST.delete(connection);
+      forwarded.endClaim();
       if (forwarded.count === 0) server.routing.singles.relays.releaseSender(connection);
       resolve(undefined);
     }

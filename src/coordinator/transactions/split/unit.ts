@@ -5,13 +5,14 @@
  */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Client } from '../../../acceptor/clients/client.js';
-import type { Answer } from '../../../acceptor/clients/handler.js';
+import type { Answer, CommandContext } from '../../../acceptor/clients/handler.js';
 import { encodeReply } from '../../../acceptor/connection/resp.js';
 import type { Environment } from '../../../acceptor/environment.js';
+import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import { eachKey } from '../../../config/commands/find-keys.js';
 import type { Command } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
-import type { Channel, Dialect } from '../../partition/locks/channel.js';
+import { askAll, type Channel, type Dialect, type Placed } from '../../partition/locks/channel.js';
 import { type LockClient, START_OVER } from '../../partition/locks/lock-client.js';
 import { type LockId, lockOfKey, locksOfDatabase, locksOfRequest } from '../../partition/locks/lock-id.js';
 import type { NodeLocks } from '../../partition/locks/node-locks.js';
@@ -20,7 +21,7 @@ import { OwnConnection } from '../../partition/routing/own-connection.js';
 import { MAY_REACH, reachRefusal } from '../../partition/routing/refusals.js';
 import { hasKeys } from '../../partition/routing/route-table.js';
 import { type ForwardingParts, mayWrite } from '../../partition/routing/single-forwarder.js';
-import { divide, join, splitOf } from '../../partition/routing/split.js';
+import { divide, join, type Share, splitOf } from '../../partition/routing/split.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import { coversDatabase, coversEveryDatabase } from '../runner/reach.js';
 import { asFailure, failedPartWay } from './errors.js';
@@ -28,6 +29,13 @@ import { LAPSED, Lifetimes, type PlacedStep, type Step } from './lifetimes.js';
 import { runOverSlots } from './over-slots.js';
 
 export type UnitParts = Environment & ForwardingParts & ClusterParts;
+
+export type Sender = Pick<CommandContext<UnitParts>, 'server' | 'client' | 'connection'>;
+
+export function dialectOf({ server, connection }: Pick<Sender, 'server' | 'connection'>): Dialect {
+  const { records } = server.acceptor;
+  return { database: records.database(connection), protocol: records.protocol(connection) };
+}
 
 /** A step within one slot. */
 export interface SlotStep extends Step {
@@ -43,8 +51,11 @@ const RETRY_MS = 10;
 export const NEVER: IsReused = () => false;
 export const ALWAYS: IsReused = () => true;
 
-export const keysOf = (command: Command, args: readonly Uint8Array[]): Uint8Array[] =>
-  Array.from(eachKey(command, args), ({ key }) => key);
+export function keysOf(command: Command, args: readonly Uint8Array[]): Uint8Array[] {
+  const keys: Uint8Array[] = [];
+  for (const { key } of eachKey(command, args)) keys.push(key);
+  return keys;
+}
 
 /** The slots that a command needs: those of its keys, or all that it covers. */
 export function locksOfCall(
@@ -55,6 +66,19 @@ export function locksOfCall(
 ): Iterable<LockId> | Promise<Iterable<LockId>> {
   if (coversDatabase(command)) return locksOfDatabase(coversEveryDatabase(command) ? undefined : database);
   return hasKeys(command) ? slices.run(locksOfRequest(database, command, args)) : [];
+}
+
+/** The reply to an MGET, DEL or the like, from those to its shares. */
+export function* joinReplies(
+  command: Command,
+  shares: readonly Share<unknown>[],
+  replies: readonly Received[],
+  { protocol }: Dialect,
+): Steps<Received> {
+  const errors = replies.flatMap((reply) => errorOf(reply) ?? []);
+  if (errors.length === 0) return [encodeReply(yield* join(command, shares, replies), protocol)];
+  if (mayWrite(command) && errors.length < replies.length) return failedPartWay('command', errors[0] as string);
+  return replies.find((reply) => errorOf(reply) !== undefined) as Received;
 }
 
 export class SplitUnit {
@@ -104,6 +128,24 @@ export class SplitUnit {
     return this.#send(locks, place, dialect, writes).catch(asFailure);
   }
 
+  /** Sends the unit's only step, which needs the `wanted` locks. Resolves like `send`. */
+  sendOnly(
+    place: (channelOf: (lock: LockId) => Channel) => readonly Placed[],
+    dialect: Dialect,
+    writes: boolean,
+  ): Promise<Received[] | Failure> {
+    this.#dialect = dialect;
+    return this.locks
+      .step([], writes, (channelOf) => askAll(place(channelOf), { dialect, writes, isLast: true }))
+      .then((replies) => this.#checked(replies))
+      .catch(asFailure);
+  }
+
+  #checked(replies: Received[]): Received[] {
+    if (replies.some((reply) => reply instanceof Failure)) this.locks.checkChannels();
+    return replies;
+  }
+
   /** Like `send`, for any one command but a script. `isReused`: whether a later step may use a key. */
   call(
     command: Command,
@@ -120,10 +162,12 @@ export class SplitUnit {
     // An MSET that lacks a value is refused as a whole.
     const isIncomplete = splitOf(command) !== undefined && args.length % (command.keys[0]?.step ?? 1) !== 0;
     if (locks.length === 0 || isIncomplete) return this.#sendPlain(request, dialect);
-    if (coversDatabase(command))
-      return mayWrite(command) ? this.#writeAll(locks, request, dialect) : this.#readAll(locks, request, dialect);
-    // A key that is deleted has no expiry to keep.
-    const reuses = command.keys[0]?.access === 'RM' ? NEVER : isReused;
+    if (coversDatabase(command)) {
+      if (mayWrite(command)) return this.#writeAll(locks, request, dialect);
+      return this.readBeside(() => this.#sendPlain(request, dialect), dialect, locks);
+    }
+    // These leave no expiry to keep.
+    const reuses = command.keys[0]?.access === 'RM' || command.name === 'mset' ? NEVER : isReused;
     if (locks.length === 1) {
       const step = { commands: [request], isTransaction: false, keys: keysOf(command, args), isReused: reuses };
       const place: Place = (channelOf) => [{ ...step, channel: channelOf(locks[0] as LockId) }];
@@ -158,9 +202,9 @@ export class SplitUnit {
   }
 
   /** No lock holds back SCAN and its like. They bypass the channels, so the unit must prove later that it had its locks. */
-  async #readAll(locks: readonly LockId[], request: Words, dialect: Dialect): Promise<Received> {
+  async readBeside<T>(read: () => Promise<T>, dialect: Dialect, locks: readonly LockId[] = []): Promise<T> {
     await this.#send(locks, () => [], dialect, false);
-    const reply = await this.#sendPlain(request, dialect);
+    const reply = await read();
     this.locks.doubt();
     return reply;
   }
@@ -190,11 +234,13 @@ export class SplitUnit {
   ): Promise<Received> {
     const { slices } = this.#server;
     const { database } = dialect;
-    let shares: Parameters<typeof join>[1] = [];
+    let shares: readonly Share<unknown>[] = [];
     const place: Place = async (channelOf) => {
-      // A step on a key whose expiry is postponed becomes a transaction, which must stay within one slot.
-      const placeOf = (key: Uint8Array): LockId | Channel =>
-        this.#lifetimes.isPostponed(database, key) ? lockOfKey(database, key) : channelOf(lockOfKey(database, key));
+      // A transaction must stay within one slot.
+      const placeOf = (key: Uint8Array): LockId | Channel => {
+        const lock = lockOfKey(database, key);
+        return this.#lifetimes.wraps(database, key, isReused, mayWrite(command)) ? lock : channelOf(lock);
+      };
       const divided = await slices.run(divide(command, args, placeOf));
       shares = divided;
       return divided.map(({ group, args: words }) => ({
@@ -206,10 +252,7 @@ export class SplitUnit {
       }));
     };
     const replies = await this.#send(locks, place, dialect, mayWrite(command));
-    const errors = replies.flatMap((reply) => errorOf(reply) ?? []);
-    if (errors.length === 0) return [encodeReply(await slices.run(join(command, shares, replies)), dialect.protocol)];
-    if (mayWrite(command) && errors.length < replies.length) return failedPartWay('command', errors[0] as string);
-    return replies.find((reply) => errorOf(reply) !== undefined) as Received;
+    return slices.run(joinReplies(command, shares, replies, dialect));
   }
 
   /** Rejects with START_OVER, or with the error that ends the unit. */
@@ -224,7 +267,7 @@ export class SplitUnit {
         throw error === LAPSED ? this.locks.interrupt(LAPSED) : error;
       });
     });
-    if (replies.some((reply) => reply instanceof Failure)) this.locks.checkChannels();
+    this.#checked(replies);
     if (writes || !this.locks.hasEffects || !lifetimes.hasNear) return replies;
     // The unit cannot start over any more, so it must not see a key that it is too late to keep.
     await this.#postponeNear();

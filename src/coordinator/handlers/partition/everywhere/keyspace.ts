@@ -4,9 +4,6 @@
  */
 
 import { type Answer, type CommandContext, Pieces } from '../../../../acceptor/clients/handler.js';
-import type { Environment } from '../../../../acceptor/environment.js';
-import type { RequestParts } from '../../../../acceptor/internal/parts.js';
-import type { SchedulingParts } from '../../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../../acceptor/scheduling/slices.js';
 import { BINS } from '../../../../engine/layout/bins.js';
 import { Failure, OK } from '../../../../rings/messages/value.js';
@@ -17,6 +14,7 @@ import {
   isIn,
   listKeys,
   randomKey,
+  requireOwners,
   type Scope,
   type Share,
 } from '../../../partition/everywhere/keyspace.js';
@@ -26,11 +24,11 @@ import { isInvalidation } from '../../../partition/routing/route-table.js';
 import { limitOptions } from '../../../request/arguments.js';
 import { arrayOf, LongArray } from '../../../request/long-reply.js';
 import { countOfScan } from '../../../request/whole-scan.js';
-import type { ClusterParts } from '../../../topology/parts.js';
+import { splitting } from '../../../transactions/multi/splitting.js';
+import type { UnitParts } from '../../../transactions/split/unit.js';
 import { speaksToAll, waiting } from './helpers.js';
 
-type Parts = Environment & ClusterParts & RequestParts & SchedulingParts;
-type Context = CommandContext<Parts>;
+type Context = CommandContext<UnitParts>;
 type Run = (context: Context, scope: Scope) => Promise<Answer>;
 
 const CURSOR_END = 2n ** 64n;
@@ -124,8 +122,22 @@ export function scopeOf(context: Context): Scope | undefined {
   return command.name === 'scan' && (cursorOf(context) ?? 0n) >= FIRST_CURSOR ? { database, bins } : undefined;
 }
 
+/** Their results belong to one moment. A SCAN's pages and a random key promise none. */
+const ISOLATED: readonly string[] = ['dbsize', 'keys', 'flushdb', 'flushall'];
+
 /** For all commands but invalidations (invalidate.ts). */
 export function runOnGroups(context: Context, scope: Scope): Promise<Answer> {
-  limitOptions(context.args);
-  return waiting(context, (COMMANDS[context.command.name] as Run)(context, scope));
+  const { server, client, command, args } = context;
+  limitOptions(args);
+  const run = (): Promise<Answer> => (COMMANDS[command.name] as Run)(context, scope);
+  // An internal client may be that of a unit, which has the locks.
+  const splits = server.routing.crossSlot.splits(client) && speaksToAll(context) && !client.isInternal;
+  return waiting(context, splits && ISOLATED.includes(command.name) ? isolate(context, scope, run) : run());
+}
+
+async function isolate(context: Context, scope: Scope, read: () => Promise<Answer>): Promise<Answer> {
+  context.connection.command.setDiverted(true);
+  // While a group is silent, the others' slots must not be locked.
+  await requireOwners(context.server.everywhere, scope);
+  return splitting().onAllKeys(context, read);
 }

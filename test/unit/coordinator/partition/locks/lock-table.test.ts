@@ -12,7 +12,7 @@ beforeEach(() => {
 });
 
 function request(name: string, locks: number[], { isShared = false, isUrgent = false } = {}): Holder {
-  const holder = { isShared, locks: new Set<number>() };
+  const holder = { isShared, locks: [] };
   table.request({ holder, locks, isUrgent, grant: () => events.push(name) });
   return holder;
 }
