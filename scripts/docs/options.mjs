@@ -19,7 +19,9 @@ Every option can be set in three ways, listed from highest to lowest precedence:
   Final line ends are removed. Other white space around a secret is a part of it, and the server warns of that.
 - The column "value" gives the unit of a number. A \`<size>\` is in bytes, or has a suffix: \`1k\` is 1000 bytes and
   \`1kb\` is 1024, and likewise for m and g.
-- CONFIG SET can change the options marked "live" while the server runs.
+- CONFIG SET can change the options marked "live" while the server runs. CONFIG REWRITE writes them to the configuration
+  file, after its includes where necessary. It copies nothing from included files, and no secret from a variable. It fails
+  if a user that one of those defines has changed.
 - Relative paths, including those of password files, resolve against \`dir\`, as in Redis. An existing \`pidfile\` is replaced
   only once the server has started, and a server removes only its own.
 

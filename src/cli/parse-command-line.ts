@@ -41,6 +41,8 @@ export interface ServeLine extends Resolved {
   readonly file?: string;
   /** The command's own defaults, if it has any. */
   readonly defaults?: Partial<Config>;
+  /** What included files have set, and the secrets of the environment. CONFIG REWRITE copies neither. */
+  readonly elsewhere: readonly Assignment[];
   /** Whether the command is `ringshard cache`. */
   readonly isCache: boolean;
 }
@@ -75,7 +77,10 @@ export function parseCommandLine(
     const own = isCache ? { defaults: lastWordOf('join', assignments) ? CACHE_CLUSTER : CACHE } : {};
     const resolved = resolveConfig(assignments, machine, own.defaults, hasFile);
     const path = file === undefined || file === '-' ? {} : { file: resolve(machine.directory, file) };
-    return { kind: 'serve', ...resolved, isCache, ...path, ...own };
+    const elsewhere = assignments.filter(({ option, origin }) =>
+      origin.kind === 'file' ? origin.path !== file : origin.kind === 'environment' && option.secret,
+    );
+    return { kind: 'serve', ...resolved, elsewhere, isCache, ...path, ...own };
   } catch (error) {
     if (error instanceof ConfigError) return { kind: 'error', message: `ringshard: ${error.message}` };
     throw error;

@@ -25,8 +25,16 @@ import { StopSignals } from './stop-signals.js';
 /** A thread takes 10 MiB for each shard, which is not worth it while the main thread has time to spare. */
 const DEFERRAL = { busyMs: 200, withLog: true };
 
-export async function serve({ config, file, warnings, defaults, chosen, isCache }: ServeLine): Promise<void> {
-  const live = new LiveConfig(config, { file, defaults, chosen });
+export async function serve({
+  config,
+  file,
+  warnings,
+  defaults,
+  chosen,
+  elsewhere,
+  isCache,
+}: ServeLine): Promise<void> {
+  const live = new LiveConfig(config, { file, defaults, chosen, elsewhere });
   followTitle(live);
   // A reload must not end a server that is still starting.
   process.on('SIGHUP', () => {});

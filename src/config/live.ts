@@ -20,6 +20,7 @@ import {
   type ValueOf,
 } from './options/table.js';
 import { type Entry, readOldFile, rewriteText } from './rewrite.js';
+import { type Assignment, readAssignment } from './sources/assignment.js';
 import { bytesOfText } from './text/byte-text.js';
 import { UNMET_OPTIONS } from './unmet-options.js';
 
@@ -52,7 +53,12 @@ export interface LiveConfigOptions {
   readonly defaults?: Partial<Config> | undefined;
   /** The options that were set for the start (resolve.ts). */
   readonly chosen?: Iterable<OptionName>;
+  /** What included files have set, and the secrets of the environment. The next start reads them beside `file`. */
+  readonly elsewhere?: readonly Assignment[];
 }
+
+/** Gives an option's lines for CONFIG REWRITE, or throws. `elsewhere` has the values of its lines outside the file. */
+type Describe<N extends OptionName> = (elsewhere: readonly ValueOf<N>[]) => Iterable<string>;
 
 export class LiveConfig {
   /** The current values. The object is updated in place, so callers may keep a reference. */
@@ -64,7 +70,10 @@ export class LiveConfig {
   readonly #chosen: Set<OptionName>;
   readonly #listeners = new Map<OptionName, Set<ConfigListener<OptionName>>>();
 
-  readonly #described = new Map<OptionName, () => Iterable<string>>();
+  readonly #described = new Map<OptionName, Describe<OptionName>>();
+  readonly #elsewhere: ReadonlyMap<OptionName, readonly Assignment[]>;
+  /** The options that CONFIG SET has changed, even if it has changed them back. */
+  readonly #changed = new Set<OptionName>();
   readonly #atStart: Config;
   /** The values that `settle` has replaced. */
   readonly #given: Record<string, unknown> = {};
@@ -77,7 +86,9 @@ export class LiveConfig {
   /** Rises whenever CONFIG SET has run. */
   version = 0;
 
-  constructor(config: Config, { file, machine = thisMachine(), defaults = {}, chosen }: LiveConfigOptions = {}) {
+  constructor(config: Config, options: LiveConfigOptions = {}) {
+    const { file, machine = thisMachine(), defaults = {}, chosen, elsewhere = [] } = options;
+    this.#elsewhere = Map.groupBy(elsewhere, ({ option }) => option.name);
     this.#chosen = new Set(chosen);
     this.#defaults = defaults;
     this.#values = { ...config };
@@ -158,8 +169,8 @@ export class LiveConfig {
   }
 
   /** Overrides the lines that CONFIG REWRITE writes for an option. */
-  describe(name: OptionName, lines: () => Iterable<string>): void {
-    this.#described.set(name, lines);
+  describe<N extends OptionName>(name: N, lines: Describe<N>): void {
+    this.#described.set(name, lines as Describe<OptionName>);
   }
 
   /** Calls `listener` when CONFIG SET changes the option. Returns a function that unsubscribes. */
@@ -199,6 +210,7 @@ export class LiveConfig {
     const made = changes.filter(({ option, value, previous }) => option.readsFile || !same(option, value, previous));
     this.#refuseUnmet(made);
     this.#apply(made);
+    for (const { option } of made) this.#changed.add(option.name);
     for (const { option } of changes) this.#chosen.add(option.name);
     return () => this.#apply(made.map((change) => ({ ...change, value: change.previous, previous: change.value })));
   }
@@ -286,13 +298,22 @@ export class LiveConfig {
   }
 
   *#entries(force: boolean): Iterable<Entry> {
-    for (const option of OPTION_LIST) yield this.#entry(option, force);
+    for (const option of OPTION_LIST) {
+      const { name, type } = option;
+      const elsewhere = this.#elsewhere.get(name) ?? [];
+      const described = this.#described.get(name)?.(elsewhere.map(readAssignment) as ValueOf<OptionName>[]);
+      if (described !== undefined) yield { name, lines: described, force: true };
+      else if (elsewhere.length === 0) yield this.#entry(option, force);
+      // An unchanged value stays where it is. A copy would show a secret to the file's readers, or count twice.
+      else if (this.#changed.has(name)) {
+        const lines = new Set([...(type.addsUp ? ['""'] : []), ...this.#entry(option, force).lines]);
+        yield { name, lines, force: true, overrides: true };
+      }
+    }
   }
 
   #entry(option: NamedOption, force: boolean): Entry {
     const { name, type, auto, automatic } = option;
-    const described = this.#described.get(name)?.();
-    if (described !== undefined) return { name, lines: described, force: true };
     const value = this.#given[propertyOf(name)] ?? this.#value(option);
     const isDefault = same(option, value, this.#defaultOf(option));
     // A computed default is written as its `auto` value, because it would differ on another machine.

@@ -118,6 +118,17 @@ describe('CONFIG on a running server', () => {
     expect(await next.call('SET', 'a', 'b')).toBe('OK');
   });
 
+  it('REWRITE leaves the users and secrets of an included file there', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'ringshard-'));
+    servers.later(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, 'ringshard.conf');
+    writeFileSync(file, `dir ${folder}\ninclude private.conf\n`);
+    writeFileSync(join(folder, 'private.conf'), 'user alice on >pw\nmasterauth hidden\n');
+    const client = await servers.open(await servers.start({}, { args: [file] }));
+    expect(await client.call('CONFIG', 'REWRITE')).toBe('OK');
+    expect(readFileSync(file, 'utf8')).not.toMatch(/alice|hidden/);
+  });
+
   it('REWRITE fails without a config file', async () => {
     const client = await servers.open(await servers.start());
     expect(await client.call('CONFIG', 'REWRITE')).toBe('-ERR The server is running without a config file');

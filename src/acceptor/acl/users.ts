@@ -10,7 +10,6 @@ import { type LiveConfig, plainBytes, quoteIfNeeded, resolveOptionPath, systemEr
 import { atOnce, type Slices, type Steps, type Waiting } from '../scheduling/slices.js';
 import { parseAclFile } from './acl-file.js';
 import { latin1Of, textOf } from './latin1.js';
-import type { Problem } from './problems.js';
 import { applyRules } from './rules.js';
 import { hasSpaces } from './selector.js';
 import { DEFAULT_USER, type RuleDefaults, User } from './user.js';
@@ -21,7 +20,8 @@ const OPEN_RULES = ['+@all', '~*', '&*', 'on', 'nopass'];
 /** Such names would break line-based formats. */
 const BAD_NAME = "Usernames can't contain spaces or null characters";
 
-const IGNORED_PASSWORD = "requirepass is set, but the rules of the user 'default' have nopass: remove one of the two";
+const IGNORED_PASSWORD =
+  "requirepass is set, but the rules of the user 'default' do not have that password: make them agree, or remove one";
 
 /** The users in use that an ACL file has deleted or changed. */
 export interface Replaced {
@@ -160,7 +160,9 @@ export class Users {
   }
 
   #ignoresPassword(defaultUser: User): boolean {
-    return defaultUser.isOpen && this.#config.current.requirepass !== '';
+    const { requirepass } = this.#config.current;
+    if (requirepass === '' || !defaultUser.enabled) return false;
+    return defaultUser.noPassword || !defaultUser.accepts(Buffer.from(latin1Of(requirepass), 'latin1'));
   }
 
   #loadFile(): void {
@@ -176,20 +178,17 @@ export class Users {
   }
 
   #loadLines(lines: readonly (readonly string[])[]): void {
-    for (const line of lines) {
-      const [name = '', ...rules] = line.map(latin1Of);
-      const problem = this.#loadLine(name, rules);
-      if (problem !== undefined) throw new Error(`user ${name}: ${problem}`);
-    }
+    for (const line of lines) this.put(this.#userOf(line));
     if (this.#ignoresPassword(this.default)) throw new Error(IGNORED_PASSWORD);
   }
 
-  #loadLine(name: string, rules: readonly string[]): Problem {
-    if (hasSpaces(name)) return BAD_NAME;
+  /** Throws if the words of a `user` directive are invalid. */
+  #userOf(line: readonly string[]): User {
+    const [name = '', ...rules] = line.map(latin1Of);
     const user = new User(name, this.#defaults);
-    const problem = atOnce(applyRules(user, rules, this.#defaults));
-    if (problem === undefined) this.put(user);
-    return problem;
+    const problem = hasSpaces(name) ? BAD_NAME : atOnce(applyRules(user, rules, this.#defaults));
+    if (problem !== undefined) throw new Error(`user ${name}: ${problem}`);
+    return user;
   }
 
   /** Returns each user's ACL file line, without the leading `user`. */
@@ -197,19 +196,31 @@ export class Users {
     for (const user of this.all) yield `${user.name} ${user.describe()}`;
   }
 
-  /** The `user` directives for CONFIG REWRITE. Empty if `requirepass` is sufficient or an ACL file is in use. */
-  *lines(): Iterable<string> {
-    if (this.#config.current.aclfile !== '' || !this.#areConfigured) return;
-    for (const line of this.describe()) yield textOf(line).split(' ').map(quoteIfNeeded).join(' ');
+  /**
+   * The `user` directives for CONFIG REWRITE, beside those that the next start reads `elsewhere`. Empty if an ACL file is
+   * in use. Throws if that start could not restore the users.
+   */
+  *lines(elsewhere: readonly (readonly string[])[] = []): Iterable<string> {
+    if (this.#config.current.aclfile !== '') return;
+    if (this.unsavable !== undefined) throw new Error(this.unsavable);
+    // A line would pin the password, and a later change of `requirepass` would contradict it.
+    const omitted = new Set(this.default.describe() === this.#configuredDefault().describe() ? [DEFAULT_USER] : []);
+    for (const line of elsewhere) {
+      const given = this.#userOf(line);
+      if (given.describe() !== this.get(given.name)?.describe()) {
+        throw new Error(`the user '${line[0]}' has changed, but an included file or a variable defines it`);
+      }
+      omitted.add(given.name);
+    }
+    for (const user of this.all) {
+      if (!omitted.has(user.name))
+        yield textOf(`${user.name} ${user.describe()}`).split(' ').map(quoteIfNeeded).join(' ');
+    }
   }
 
-  /** Whether the users have any settings that `requirepass` alone cannot express. */
-  get #areConfigured(): boolean {
-    if (this.size !== 1) return true;
-    const usual = this.#openUser();
-    for (const hash of this.default.passwords) usual.apply(`#${hash}`, this.#defaults);
-    usual.noPassword = this.default.noPassword;
-    return usual.describe() !== this.default.describe();
+  /** Why a start would refuse the present users, if it would. */
+  get unsavable(): string | undefined {
+    return this.#ignoresPassword(this.default) ? IGNORED_PASSWORD : undefined;
   }
 }
 

@@ -14,6 +14,7 @@ export function byDatabase<T>(each: OptionType<T>): OptionType<ByDatabase<T>> {
     placeholder: `<db ${each.placeholder.slice(1)}`,
     expects: `pairs of a database number and ${each.expects}`,
     read: (words) => readPairs(words, each),
+    addsUp: true,
     combine: (current, parsed, again) => (again && !isEmpty(parsed) ? { ...current, ...parsed } : parsed),
     format: (value) => pairs(value, each.format).join(' '),
     lines: (value) => (isEmpty(value) ? ['""'] : pairs(value, (one) => each.lines(one)[0])),

@@ -11,6 +11,7 @@ export function savePoints(): OptionType<SavePoints> {
     placeholder: '<seconds changes>',
     expects: 'pairs of seconds and changes, or an empty text',
     read: readSavePoints,
+    addsUp: true,
     combine: (current, parsed, again) => (again && parsed.length > 0 ? [...current, ...parsed] : parsed),
     format: (value) => join(value).join(' '),
     lines: (value) => (value.length > 0 ? join(value) : ['""']),

@@ -12,6 +12,8 @@ export interface OptionType<T, P = T> {
   readonly kind: string;
   /** Whether it takes several words. If so, a single word with spaces is split. */
   readonly manyWords: boolean;
+  /** Whether lines add up, until one with an empty string clears the value. */
+  readonly addsUp?: boolean;
   /** For --help. */
   readonly placeholder: string;
   /** Minimum and maximum of a numeric type. */
@@ -55,6 +57,7 @@ export function manyWords<T, P = T>(
   traits: Traits<T> & {
     read(words: readonly string[]): P | ParseFailure;
     combine: OptionType<T, P>['combine'];
+    readonly addsUp?: boolean;
   },
 ): OptionType<T, P> {
   return {

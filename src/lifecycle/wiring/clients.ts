@@ -31,7 +31,7 @@ export function makeClientParts(
     log: new AclLog(() => config.current.acllogMaxLen, now),
     describe,
   });
-  config.describe('user', () => users.lines());
+  config.describe('user', (elsewhere) => users.lines(elsewhere.flat()));
   const blocked = new Blocked();
   const pause = new Pause({
     blocked,

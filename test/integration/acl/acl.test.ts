@@ -304,6 +304,18 @@ describe('files', () => {
     await expect(start({ user: 'default on nopass', requirepass: 'secret' })).rejects.toThrow('requirepass is set');
   });
 
+  it("an ACL file's default user never has another password than requirepass", async () => {
+    const path = join(folder(), 'users.acl');
+    writeFileSync(path, '');
+    const admin = await open(await start({ aclfile: path, requirepass: 'old' }), 'old');
+    expect(await admin.call('ACL', 'SAVE')).toBe('OK');
+    await expect(start({ aclfile: path, requirepass: 'new' })).rejects.toThrow('requirepass is set');
+    expect(await admin.call('ACL', 'SETUSER', 'default', 'resetpass', '>new')).toBe('OK');
+    expect(await admin.call('ACL', 'SAVE')).toContain('requirepass is set');
+    expect(await admin.call('CONFIG', 'SET', 'requirepass', 'new')).toBe('OK');
+    expect(await admin.call('ACL', 'SAVE')).toBe('OK');
+  });
+
   it('ACL LOAD and ACL SAVE fail without an ACL file', async () => {
     const client = await open(await start());
     for (const word of ['LOAD', 'SAVE'])

@@ -51,6 +51,7 @@ function* replaceUsers(context: CommandContext<Parts>, users: UserTable): Steps<
 async function save(context: CommandContext<Parts>): Promise<Answer> {
   const { access, config, log, slices } = context.server;
   if (config.current.aclfile === '') return NO_FILE;
+  if (access.users.unsavable !== undefined) return new Failure(`ERR ${access.users.unsavable}`);
   const chunks = await slices.run(formatAclFile(access.users.all), context);
   try {
     await replaceFile(access.users.path, chunks);

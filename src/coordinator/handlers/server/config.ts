@@ -81,7 +81,7 @@ async function rewrite({ server }: CommandContext<Parts>): Promise<Answer> {
   if (answer === OK) server.log.notice('CONFIG REWRITE executed with success.');
   else
     server.log.warning('CONFIG REWRITE failed', {
-      action: 'start the server with a configuration file, in a directory that it may write',
+      action: 'see its reply; the server needs a configuration file, in a directory that it may write',
     });
   return answer;
 }
