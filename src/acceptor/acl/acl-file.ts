@@ -10,6 +10,7 @@ import { UserTable, wordsOf } from './user-table.js';
 const CHUNK_BYTES = 16 * 1024;
 /** A line of up to this length is parsed again when its user is first needed. */
 const DEFERRED_MAX = 1024;
+const BLANK_OR_COMMENT = /^($|#)/;
 
 /** Returns the file's users, or all of its errors as one line. */
 export function* parseAclFile(text: string, path: string, defaults: RuleDefaults): Steps<UserTable | string> {
@@ -19,7 +20,7 @@ export function* parseAclFile(text: string, path: string, defaults: RuleDefaults
     const end = text.indexOf('\n', start);
     const line = text.slice(start, end < 0 ? undefined : end).trim();
     start = end < 0 ? text.length : end + 1;
-    if (line === '') continue;
+    if (BLANK_OR_COMMENT.test(line)) continue;
     yield;
     const at = `${path}:${number}`;
     const [keyword, name = '', ...words] = wordsOf(line);

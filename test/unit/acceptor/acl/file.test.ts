@@ -34,8 +34,14 @@ describe('an ACL file', () => {
     expect([users.delete('a') === a, users.delete('b'), users.size, needed()]).toEqual([true, undefined, 1, ['c']]);
   });
 
+  it('may have comments, as in Redis 8', () => {
+    const users = atOnce(parseAclFile('# user a on\r\n  #b\r\nuser c on\r\n', 'f', DEFAULTS));
+    if (typeof users === 'string') throw new Error(users);
+    expect([...users.inOrder()].map(({ name }) => name)).toEqual(['c']);
+  });
+
   it('reports all errors with line numbers', () => {
-    const text = 'user a on +nix\n\n# no comments\nuser a on\nuser b ~* ~a +wrong\nuser c (+get\n';
+    const text = 'user a on +nix\n\nno user\nuser a on\nuser b ~* ~a +wrong\nuser c (+get\n';
     expect(atOnce(parseAclFile(text, 'f', DEFAULTS))).toBe(
       "f:1: Error in applying operation '+nix': Unknown command or category name in ACL. " +
         'f:3 should start with user keyword followed by the username. ' +
