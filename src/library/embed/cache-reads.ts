@@ -52,8 +52,16 @@ export function givenTags(tags: string | Tags): readonly unknown[] {
 
 const isNoWord = (name: unknown): boolean => !isWord(name);
 
+/** A missing id, or an object in place of its id, would give a tag that the matching call does not name. */
+function checkedTag(name: unknown): string {
+  const tag = wordOf(name);
+  const hasText = name !== undefined && name !== null && typeof name !== 'function';
+  if (tag === name || (hasText && !tag.startsWith('[object '))) return tag;
+  throw new TypeError(`expected a tag, but got ${inspect(name)}`);
+}
+
 export function tagList(tags: string | Tags): Tags {
-  return Array.isArray(tags) && tags.findIndex(isNoWord) < 0 ? tags : givenTags(tags).map(wordOf);
+  return Array.isArray(tags) && tags.findIndex(isNoWord) < 0 ? tags : givenTags(tags).map(checkedTag);
 }
 
 export function readEntry(server: Sender, key: string, tags: Tags): Promise<Entry<string>> {

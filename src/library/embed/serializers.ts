@@ -43,12 +43,21 @@ function dataOf(instance: Instance): unknown {
   return Object.fromEntries(members);
 }
 
+/** Neither format stores the named members of an array, such as the `total` of some rows or the `groups` of a match. */
+function refuseNamedMembers(value: unknown): void {
+  if (!Array.isArray(value)) return;
+  // Indexes are listed before names.
+  const last = Object.keys(value).at(-1);
+  if (last !== undefined && !/^\d+$/.test(last)) throw new TypeError(`an array's member '${last}' cannot be stored`);
+}
+
 /** Whether JSON returns the value as devalue would. */
 function fitsJson(value: unknown, depth: number): boolean {
   if (typeof value === 'number') return Number.isFinite(value) && !Object.is(value, -0);
   if (typeof value !== 'object') return typeof value === 'string' || typeof value === 'boolean';
   if (value === null) return true;
   if (depth === DEPTH_MAX) return false;
+  refuseNamedMembers(value);
   if (Array.isArray(value)) return value.findIndex((element) => !fitsJson(element, depth + 1)) < 0;
   if (isInstance(value)) return fitsJson(dataOf(value), depth + 1);
   const prototype = Object.getPrototypeOf(value);
@@ -60,10 +69,12 @@ function fitsJson(value: unknown, depth: number): boolean {
 const reduceBuffer = (value: unknown): unknown => Buffer.isBuffer(value) && [value.toString('base64')];
 
 const STRICT_REDUCERS = {
+  Named: refuseNamedMembers,
   Buffer: reduceBuffer,
   Subclass: (value: unknown): unknown => typeof value === 'object' && refuseSubclass(value),
 };
 const DEFAULT_REDUCERS = {
+  Named: refuseNamedMembers,
   Buffer: reduceBuffer,
   Instance: (value: unknown): unknown => isInstance(value) && [dataOf(value)],
 };

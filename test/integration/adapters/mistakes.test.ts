@@ -46,6 +46,11 @@ describe.each(Object.entries(CLIENTS))('with %s', (_, open) => {
       () => cache.set('other', 1, 1000 as never),
       () => cache.invalidate({ tags: ['t'] } as never),
       () => cache.invalidate('t', 'u' as never),
+      ...([undefined, null, { id: 1 }, Promise.resolve('t'), () => 't'] as never[]).flatMap((tag) => [
+        () => cache.invalidate(['t', tag]),
+        () => cache.cached('other', { tags: [tag] }, () => 1),
+        () => cache.set('other', 1, { tags: [tag] }),
+      ]),
       () => cache.get('other', { tags: [long] }),
       () => cache.set('other', 1, { tags: many }),
     ];

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { typedSerializer } from '../../../src/library/embed/serializers.js';
+import { defaultSerializer, typedSerializer } from '../../../src/library/embed/serializers.js';
 
 const { parse, stringify } = typedSerializer;
 const INTEGERS = [Int8Array, Uint8Array, Uint8ClampedArray, Int16Array, Uint16Array, Int32Array, Uint32Array];
@@ -40,4 +40,11 @@ it('reads a view as 0.3.0 stored it, and stores one that 0.3.0 reads', () => {
 it('refuses a subclass of a view, except Buffer', () => {
   expect(() => stringify(new (class Embedding extends Float32Array {})(1))).toThrow('subclass of Float32Array');
   expect(parse(stringify([Buffer.from('a'), Buffer.alloc(0)]))).toStrictEqual([Buffer.from('a'), Buffer.alloc(0)]);
+});
+
+it.each([typedSerializer, defaultSerializer])("refuses an array's named members, which it would drop", (serializer) => {
+  const rows = Object.assign([1, 2], { total: 9 });
+  for (const value of [rows, { rows }, [new Date(0), rows], new Map([[1, rows]])])
+    expect(() => serializer.stringify(value)).toThrow("member 'total'");
+  expect(serializer.parse(serializer.stringify([[], [1], Array(2)]))).toStrictEqual([[], [1], Array(2)]);
 });
