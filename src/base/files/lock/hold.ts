@@ -114,7 +114,7 @@ export class DirectoryLock {
     if ((code !== 'ENOENT' && code !== 'ESTALE') || this.#isReleased || this.#lost !== undefined) return;
     const { directory, onLost } = this.#options;
     this.#lost = new DirectoryInUse(
-      `${directory}: another process has taken the directory over, since nothing was heard of this one`,
+      `${directory}: another process has taken the directory over, since nothing was heard of this one, or its files were deleted`,
     );
     this.#stopHeartbeats();
     onLost(this.#lost);
