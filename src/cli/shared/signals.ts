@@ -40,6 +40,14 @@ export function onStopSignal(handler: (signal: NodeJS.Signals) => void, signals 
   };
 }
 
+/** A signal that stops the process calls `cleanUp` first. Returns a function that removes the handler. */
+export function beforeStopSignal(cleanUp: () => void): () => void {
+  return onStopSignal((signal) => {
+    cleanUp();
+    raise(signal);
+  });
+}
+
 /** Ends this process as if it had not handled one of those signals. Only PID 1 survives this. */
 export function raise(signal: NodeJS.Signals): void {
   // Windows cannot send SIGHUP or SIGBREAK.

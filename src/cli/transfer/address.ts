@@ -39,7 +39,8 @@ export function addressOf(text: string, { password, defaultPassword = '' }: Pass
   const url = scheme !== null && URL.canParse(text) ? new URL(text) : undefined;
   if (url === undefined || url.hostname === '') {
     const shown = /[@?#]/.test(text) ? 'the URL' : `'${text}'`;
-    throw new UsageError(`${shown} is no address: expected redis://host:port`);
+    const hint = /:\/\/.*[/?#].*@/.test(text) ? " (in a password, '/' is %2F, '?' is %3F and '#' is %23)" : '';
+    throw new UsageError(`${shown} is no address: expected redis://host:port${hint}`);
   }
   if (url.search !== '' || url.hash !== '') {
     throw new UsageError(`nothing after '?' or '#' is supported in a URL: write ${URL_FORM}[/database]`);

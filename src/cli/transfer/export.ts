@@ -10,6 +10,7 @@ import { type ExactKey, writeRecords } from '../../lifecycle/snapshot/rdb/snapsh
 import { countIndexes, describeCounts } from '../../lifecycle/snapshot/rdb/types.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import { VERSION } from '../../version.js';
+import { beforeStopSignal } from '../shared/signals.js';
 import { ownValueName } from './fit.js';
 import type { LiveSource } from './live-source.js';
 import type { Omissions } from './omissions.js';
@@ -54,6 +55,7 @@ export async function exportKeys(
   const realPath = old === undefined ? path : realpathSync(path);
   const temporary = temporaryName(realPath);
   const file = new NewFile(realPath, { temporary });
+  const stopListening = beforeStopSignal(() => file.abandon());
   try {
     if (old !== undefined && old.mode !== statSync(temporary).mode) chmodSync(temporary, old.mode & 0o777);
     file.removeLeftovers();
@@ -82,6 +84,8 @@ export async function exportKeys(
   } catch (error) {
     file.abandon();
     throw error;
+  } finally {
+    stopListening();
   }
 }
 

@@ -35,6 +35,8 @@ export class FileSource implements Source {
     this.#options = options;
     const stats = statSync(path);
     if (stats.isDirectory()) throw new Error(`${path} is a directory. 'ringshard restore' takes a backup`);
+    // The file is read twice, because it is verified first.
+    if (!stats.isFile()) throw new Error(`${path} is not a regular file`);
     this.#bytes = stats.size;
   }
 

@@ -277,4 +277,6 @@ function restoreCommand({ environment, progress, report }: Parts): Command {
 
 function assertPath(path: string, kind: string): void {
   if (isUrl(path)) throw new UsageError(`a URL is given in place of the ${kind}`);
+  // Other programs take it for standard output, so a pipeline would succeed without any data.
+  if (path === '-') throw new UsageError(`'-' is no ${kind}: standard input and output are not supported`);
 }

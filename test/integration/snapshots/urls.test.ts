@@ -1,11 +1,16 @@
 /** Each part of a URL is honoured or refused, by all commands that connect to a server. */
-import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { lstatSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runCluster } from '../../../dist/cli/cluster/main.js';
 import { runScript } from '../../../dist/cli/run-script/main.js';
 import { runTransfer } from '../../../dist/cli/transfer/main.js';
 import { allKeys } from '../../support/all-keys.js';
+import { adopt } from '../../support/child.js';
+import { HAS_POSIX_TOOLS } from '../../support/platform.js';
 import { fileIn, runTool, useSavingServers } from '../../support/saving-servers.js';
 
 const FUTURE = 4_000_000_000_123;
@@ -64,7 +69,31 @@ it('exports through a link, keeps a private file private, and takes only regular
   expect([lstatSync(link).isSymbolicLink(), lstatSync(file).mode & 0o777]).toEqual([true, 0o600]);
   expect(await runTool('export', url, dir)).toMatch(/^1 .*is not a regular file/);
   expect(await runTool('import', dir, url)).toMatch(/^1 .*is a directory. 'ringshard restore'/);
+  expect(await runTool('import', '/dev/null', url)).toMatch(/^1 .*is not a regular file/);
+  for (const tool of ['export', 'backup'])
+    expect(await runTool(tool, url, '-')).toMatch(/^2 .*standard input and output/);
 });
+
+it.runIf(HAS_POSIX_TOOLS).each(['SIGINT', 'SIGTERM'] as const)(
+  'export leaves no partial file after %s',
+  async (signal) => {
+    const [{ url }, dir] = [await startWith('SET k v'), newDirectory()];
+    // Sends the signal in place of the first request that follows the file's creation.
+    const proxy = createServer((socket) => {
+      const server = connect(Number(new URL(url).port), '127.0.0.1');
+      server.pipe(socket);
+      socket.on('data', (bytes) => (readdirSync(dir).length === 0 ? server.write(bytes) : tool.kill(signal)));
+      socket.on('error', () => {}).on('close', () => server.destroy());
+    });
+    await once(proxy.listen(0, '127.0.0.1'), 'listening');
+    const main = join(import.meta.dirname, '../../../dist/main.js');
+    const source = `redis://127.0.0.1:${(proxy.address() as AddressInfo).port}`;
+    const tool = adopt(spawn(process.execPath, [main, 'export', source, fileIn(dir)], { stdio: 'ignore' }));
+    const [, ended] = await once(tool, 'exit');
+    proxy.close();
+    expect([ended, readdirSync(dir)]).toEqual([signal, []]);
+  },
+);
 
 it('keeps expiry times exactly', async () => {
   const keys = ['SET string v', 'HSET hash f v', 'RPUSH list v', 'SADD set v', 'ZADD zset 1 v', 'XADD stream 1-1 f v'];
@@ -142,6 +171,9 @@ it('refuses what it would ignore, without showing a password', async () => {
   expect(await runTool('import', '--follow', `${url}/1`, url)).toMatch(/^2 .*all databases/);
   expect(await runTool('import', '--follow', url, `${url}/1`)).toMatch(/^2 .*all databases/);
   expect(await runTool('import', url.replace('redis', 'http'), url)).toMatch(/^2 .*is no address/);
+  for (const password of ['a/b', 'a?b', 'a#b']) {
+    expect(await runTool('import', url.replace('//', `//:${password}@`), url)).toMatch(/^2 .*the URL .*in a password/);
+  }
   expect(await runTool('export', url, url)).toMatch(/^2 .*in place of the file/);
 });
 

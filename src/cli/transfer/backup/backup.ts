@@ -13,7 +13,7 @@ import { BINS } from '../../../engine/layout/bins.js';
 import { COVERAGE_FIELD } from '../../../lifecycle/snapshot/file.js';
 import { readHead } from '../../../lifecycle/snapshot/load/head.js';
 import { compileEngine } from '../../../shards/wasm/load.js';
-import { raise, STOP_SIGNALS } from '../../shared/signals.js';
+import { beforeStopSignal } from '../../shared/signals.js';
 import type { Address } from '../address.js';
 import { FileSource } from '../file-source.js';
 import { Link } from '../link.js';
@@ -52,18 +52,14 @@ export async function backUp(address: Address, directory: string, options: Downl
   if (listDirectory(directory).length !== 0)
     throw new Error(`${directory} is not empty: each backup needs a directory of its own`);
   const backup = new Backup(address, directory, options);
-  const onSignal = (signal: NodeJS.Signals): void => {
-    backup.remove();
-    raise(signal);
-  };
-  for (const signal of STOP_SIGNALS) process.once(signal, onSignal);
+  const stopListening = beforeStopSignal(() => backup.remove());
   try {
     return await backup.run();
   } catch (error) {
     backup.remove();
     throw error;
   } finally {
-    for (const signal of STOP_SIGNALS) process.off(signal, onSignal);
+    stopListening();
   }
 }
 
