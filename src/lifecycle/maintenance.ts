@@ -86,6 +86,7 @@ export class Maintenance {
     this.#checkDisk();
     this.#parts.diskCache?.review();
     server.groups.standing.review();
+    server.publisher.review();
     const isDue = this.#isClusterDue() || dueAt === Number.POSITIVE_INFINITY;
     if (isDue) this.#reviewCluster();
     // Requests go to a group's leader, so a guest that follows has nothing to review while its log stands still.

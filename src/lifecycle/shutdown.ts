@@ -14,6 +14,7 @@ import type { Client } from '../acceptor/clients/client.js';
 import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { ShutdownOptions } from '../acceptor/lifecycle.js';
+import type { PubSubParts } from '../acceptor/pubsub/parts.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { IoThreads } from '../acceptor/sockets/threads/io-threads.js';
 import type { UdpListener } from '../acceptor/sockets/udp/listener.js';
@@ -28,7 +29,7 @@ const CLIENTS_PART = 0.9;
 const POLL_MS = 5;
 
 export interface ShutdownParts {
-  readonly server: RequestParts & SchedulingParts & ClientParts;
+  readonly server: RequestParts & SchedulingParts & ClientParts & PubSubParts;
   readonly saves: Saves;
   readonly udp: UdpListener;
   readonly threads: IoThreads;
@@ -77,7 +78,9 @@ export class Shutdown {
     if (isLogged) {
       this.isPersisting = true;
       await this.#finish(soon);
-      await Promise.all([this.#closeLog(durability, saves, handedOver), this.#drain(until)]);
+      server.publisher.finish();
+      const relayed = waitUntil(soon, () => server.publisher.relay?.isSending !== true);
+      await Promise.all([this.#closeLog(durability, saves, handedOver), this.#drain(until), relayed]);
       return undefined;
     }
     this.#isCancellable = saves && !isForced;

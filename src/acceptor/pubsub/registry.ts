@@ -6,6 +6,7 @@
  */
 
 import { matchesGlob } from '../../base/glob.js';
+import { monotonic } from '../../base/system/clocks.js';
 import { atOnce, type Steps } from '../scheduling/slices.js';
 import { Delivery, type Name } from './delivery.js';
 import type { MessageRun } from './message-run.js';
@@ -19,6 +20,8 @@ export class Subscriptions {
   readonly channel = new OwnTopics();
   readonly pattern = new OwnTopics();
   readonly shard = new OwnTopics();
+  /** Since when there has been any, on the monotonic clock. */
+  since = 0;
 
   get size(): number {
     return this.channel.size + this.pattern.size + this.shard.size;
@@ -58,6 +61,8 @@ export interface PubSub extends Audience {
   receiversOf(channel: Name): number;
   /** Disconnects all who may listen to a channel that begins with `start`, or with `isWhole` to that very channel. */
   closeSubscribers(start: Name, isWhole: boolean, sparesClusterClients?: boolean): void;
+  /** Disconnects all who have been subscribed since `time` or longer. */
+  closeSubscribersSince(time: number): void;
 }
 
 /** The read-only queries about subscriptions. */
@@ -82,6 +87,7 @@ export class PubSubRegistry implements PubSub {
   subscribe(subscriber: Subscriber, kind: TopicKind, name: Name): boolean {
     const own = subscriber.subscriptions[kind];
     if (own.has(name)) return false;
+    if (subscriber.subscriptions.size === 0) subscriber.subscriptions.since = monotonic();
     this.#topics[kind].add(subscriber, own, name);
     return true;
   }
@@ -171,6 +177,13 @@ export class PubSubRegistry implements PubSub {
     ];
     for (const receiver of new Set(receivers))
       if (!(sparesClusterClients && receiver.isClusterClient)) receiver.disconnect?.();
+  }
+
+  closeSubscribersSince(time: number): void {
+    const all = Object.values(this.#topics).flatMap((topics) =>
+      [...topics.names()].flatMap((name) => topics.receiversOf(name) as readonly Subscriber[]),
+    );
+    for (const subscriber of new Set(all)) if (subscriber.subscriptions.since <= time) subscriber.disconnect?.();
   }
 
   subscribersOf(kind: TopicKind, name: Name): number {

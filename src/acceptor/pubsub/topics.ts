@@ -35,7 +35,7 @@ export interface Receiver {
   readonly isClusterClient?: boolean;
   /** Called synchronously for each message. `delivery` is valid only during the call. Must not subscribe or throw. */
   take(delivery: Delivery): void;
-  /** Closes its connection, because it has missed a key event. A receiver of other messages needs none. */
+  /** Closes its connection, because it may have missed a message. One that has no connection of its own needs none. */
   disconnect?(): void;
 }
 

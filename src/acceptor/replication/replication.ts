@@ -46,7 +46,7 @@ import { LogLane } from './log-lane.js';
 import { Admission } from './memory/admission.js';
 import { Evictor } from './memory/evictor.js';
 import { SharedReads } from './memory/shared-reads.js';
-import { Broadcast } from './peers/broadcast.js';
+import { broadcastOf, deliverBroadcast } from './peers/broadcast.js';
 import { answerCensus } from './peers/census.js';
 import { PeerQuestions } from './peers/peer-questions.js';
 import { noteRefused } from './refused-requests.js';
@@ -103,7 +103,6 @@ export class Replication {
   readonly admission: Admission;
   readonly peers: PeerQuestions;
   readonly availability: Availability;
-  readonly #broadcast: Broadcast;
   readonly #changes: LocalChanges;
   readonly #options: ReplicationOptions;
   readonly #results = new Map<number, (result: unknown) => void>();
@@ -212,12 +211,11 @@ export class Replication {
       caughtUp: () => this.lane.caughtUp(),
       done: (index) => post({ type: 'local-done', index }),
     });
-    this.#broadcast = new Broadcast((message) => {
-      // Messages would pile up for a thread that is stuck.
-      if (this.availability.stuckError === undefined) post(message);
-    });
     if (server.config.current.clusterEnabled) {
-      server.publisher.forward = this.#broadcast.forward;
+      server.publisher.forward = (messages) => {
+        // Messages would pile up for a thread that is stuck.
+        if (this.availability.stuckError === undefined) post(broadcastOf(messages));
+      };
       answerCensus(this.peers, server);
     }
   }
@@ -518,7 +516,7 @@ export class Replication {
         this.#onHeld();
         break;
       case 'published':
-        this.#broadcast.deliver(this.#options.server.pubsub, message);
+        deliverBroadcast(this.#options.server.publisher, message);
         break;
       case 'peer-asks':
       case 'peers-asked':

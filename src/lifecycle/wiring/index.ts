@@ -226,7 +226,7 @@ export function wire(options: WiringOptions): Wiring {
     await copyCode(groups, parts.everywhere, group, scripts.cache.kept);
     await copyIndexes(parts, group);
   };
-  parts.publisher.relay = new Relay(core, groups).forward;
+  parts.publisher.relay = new Relay(core, groups);
 
   const router = new CommandRouter(parts, HANDLERS, spread);
   router.setQuick('multi', (connection) => quickMulti(parts, connection));

@@ -5,16 +5,12 @@
  */
 
 import type { Environment } from '../../../acceptor/environment.js';
-import type { Forward } from '../../../acceptor/pubsub/publisher.js';
+import { BATCH_BYTES, type Forward, HEAD_BYTES, type Message } from '../../../acceptor/pubsub/publisher.js';
 import { asBuffer } from '../../../base/system/bytes.js';
 import type { Groups } from '../groups.js';
 import { type GroupId, liveGroups } from '../protocol/map.js';
 
-/** A message is a flag for shard channels, the lengths of channel and payload as u32, and these two. */
-const HEAD_BYTES = 9;
-/** A batch ends with the message that reaches this size. */
-const BATCH_BYTES = 256 * 1024;
-/** With more than this waiting for a group, it misses further messages. */
+/** With more than this waiting for a group, it misses further messages, and so closes its subscribers. */
 const BACKLOG_BYTES = 32 * 1024 ** 2;
 const OPTIONS = { purpose: 'publish', timeoutMs: 2000 };
 
@@ -24,7 +20,6 @@ interface Backlog {
   hasOverflowed: boolean;
 }
 
-type Message = Parameters<Forward>;
 type Peers = Pick<Groups, 'map' | 'state'> & { readonly links: Pick<Groups['links'], 'callGroup'> };
 
 export class Relay {
@@ -32,29 +27,24 @@ export class Relay {
   readonly #groups: Peers;
   /** Has the groups to which a batch is on its way. */
   readonly #backlogs = new Map<GroupId, Backlog>();
-  #messages: Message[] = [];
-  #bytes = 0;
 
   constructor({ log }: Pick<Environment, 'log'>, groups: Peers) {
     this.#log = log;
     this.#groups = groups;
   }
 
-  /** Sends a message at the end of the turn. Its bytes must not change. */
-  readonly forward: Forward = (isShard, channel, payload) => {
-    if (this.#groups.map === undefined) return;
-    if (this.#messages.push([isShard, channel, payload]) === 1) setImmediate(this.#flush);
-    this.#bytes += HEAD_BYTES + channel.length + payload.length;
-    if (this.#bytes >= BATCH_BYTES) this.#flush();
-  };
+  get isSending(): boolean {
+    return this.#backlogs.size !== 0;
+  }
 
-  readonly #flush = (): void => {
+  readonly forward: Forward = (messages) => {
     const { map, state } = this.#groups;
-    const batch = pack(this.#messages, this.#bytes);
-    this.#messages = [];
-    this.#bytes = 0;
-    if (map === undefined || batch.length === 0) return;
-    for (const { id } of liveGroups(map)) if (id !== state?.id) this.#enqueue(id, batch);
+    let batch: Buffer | undefined;
+    for (const { id } of map === undefined ? [] : liveGroups(map)) {
+      if (id === state?.id) continue;
+      batch ??= pack(messages);
+      this.#enqueue(id, batch);
+    }
   };
 
   #enqueue(group: GroupId, batch: Buffer): void {
@@ -65,7 +55,7 @@ export class Relay {
       backlog.bytes += batch.length;
     } else if (!backlog.hasOverflowed) {
       backlog.hasOverflowed = true;
-      this.#log.warning('a group is too slow for the published messages, and misses some', {
+      this.#log.warning('a group is too slow for the published messages, so its subscribers are closed', {
         group,
         action: "publish less, or check that group's load and network",
       });
@@ -76,7 +66,7 @@ export class Relay {
     this.#backlogs.set(group, backlog);
     while (backlog.batches.length !== 0) {
       const batch = takeBatch(backlog);
-      // Gossip reports a group that does not answer.
+      // Gossip reports a group that does not answer. Its nodes learn of a loss from the next mark.
       await this.#groups.links.callGroup(group, ['GROUP', 'PUBLISH', batch], OPTIONS).catch(() => {});
     }
     this.#backlogs.delete(group);
@@ -93,7 +83,9 @@ function takeBatch(backlog: Backlog): Buffer {
   return count === 1 ? (taken[0] as Buffer) : Buffer.concat(taken, bytes);
 }
 
-function pack(messages: readonly Message[], bytes: number): Buffer {
+/** A message is a flag for shard channels, the lengths of channel and payload as u32, and these two. */
+function pack(messages: readonly Message[]): Buffer {
+  const bytes = messages.reduce((sum, [, channel, payload]) => sum + HEAD_BYTES + channel.length + payload.length, 0);
   const batch = Buffer.allocUnsafe(bytes);
   let at = 0;
   for (const [isShard, channel, payload] of messages) {

@@ -6,6 +6,7 @@ import { encodeReply } from '../../../../acceptor/connection/resp.js';
 import type { Environment } from '../../../../acceptor/environment.js';
 import type { RequestParts } from '../../../../acceptor/internal/parts.js';
 import type { PubSubParts } from '../../../../acceptor/pubsub/parts.js';
+import type { Message } from '../../../../acceptor/pubsub/publisher.js';
 import { censusAnswerers } from '../../../../acceptor/replication/peers/census.js';
 import type { SchedulingParts } from '../../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../../acceptor/scheduling/slices.js';
@@ -36,8 +37,15 @@ async function part(context: Context): Promise<Answer> {
 }
 
 function* publish({ server, args: [batch] }: Context): Steps<Answer> {
+  const messages: Message[] = [];
   for (const message of unpack(batch as Uint8Array)) {
-    server.publisher.publishInGroup(...message);
+    messages.push(message);
+    yield;
+  }
+  // In one piece, so that no node gets a mark without its messages.
+  server.publisher.forward?.(messages);
+  for (const message of messages) {
+    server.publisher.deliver(...message);
     yield;
   }
   return OK;

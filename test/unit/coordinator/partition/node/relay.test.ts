@@ -27,7 +27,7 @@ function relayToSlowGroup() {
 it('sends one batch at a time, and joins those that wait', async () => {
   const { forward, batches, answerAll } = relayToSlowGroup();
   for (const turn of ['ab', 'c', 'dé']) {
-    for (const channel of turn) forward(channel === 'c', channel, Buffer.from('payload'));
+    forward([...turn].map((channel) => [channel === 'c', channel, Buffer.from('payload')]));
     await nextTurn();
   }
   expect(batches).toEqual([['a', 'b']]);
@@ -38,7 +38,7 @@ it('sends one batch at a time, and joins those that wait', async () => {
 it('drops what exceeds the backlog of a slow group, and says so once', async () => {
   const { forward, batches, warning, answerAll } = relayToSlowGroup();
   const payload = Buffer.alloc(8 * 1024 ** 2);
-  for (const channel of 'abcdefg') forward(false, channel, payload);
+  for (const channel of 'abcdefg') forward([[false, channel, payload]]);
   await answerAll();
   expect(batches.flat().join('')).toBe('abcde');
   expect(warning).toHaveBeenCalledOnce();
