@@ -28,11 +28,10 @@ import type { LeaderlessParts, RegisterCall } from '../leaderless/leaderless.js'
 import { hasKeys } from '../partition/routing/route-table.js';
 import { byteString } from '../transactions/eval/eval.js';
 import type { ScriptParts } from '../transactions/scripts/scripts.js';
+import { SUBCOMMANDS } from './debug/subcommands.js';
 
 type Context = CommandContext<RequestParts & SchedulingParts & ClientParts & ScriptParts & LeaderlessParts>;
 
-/** The subcommands of DEBUG that use the shards' keys of the connection's database. */
-const DEBUG_OF_KEYS = ['populate', 'object', 'digest-value', 'sdslen', 'listpack', 'quicklist', 'htstats-key'];
 const PONG = new Status('PONG');
 const TOO_LARGE =
   `ERR the request is too large for the leaderless database: at most ${ARGUMENTS_MAX} arguments ` +
@@ -56,7 +55,10 @@ function refusalWithin(context: Context): string | undefined {
   if (connection.queue !== undefined && !['exec', 'discard', 'quit', 'reset'].includes(name)) return NO_TRANSACTIONS;
   if (name === 'client|tracking' && isWord(context.args[0], 'on')) return NO_TRACKING;
   if (name.startsWith('cache.')) return NO_TAGS;
-  if (name === 'debug' && DEBUG_OF_KEYS.some((word) => isWord(context.args[0], word)))
+  if (
+    name === 'debug' &&
+    [...SUBCOMMANDS].some(([word, { isInDatabase }]) => isInDatabase && isWord(context.args[0], word))
+  )
     return 'ERR DEBUG cannot reach the keys of the leaderless database';
   if (runsScript(command) && client.debugMode !== undefined)
     return 'ERR scripts cannot be debugged in the leaderless database';

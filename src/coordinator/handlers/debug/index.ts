@@ -11,9 +11,6 @@ const NOT_ALLOWED = new Failure(
     'connection, otherwise you need to set this option in the configuration file, and then restart the server.',
 );
 
-/** The subcommands that read keys. Like any read, they see all acknowledged writes. */
-const READS = ['digest', 'digest-value', 'htstats', 'htstats-key', 'listpack', 'object', 'quicklist', 'sdslen'];
-
 function debug(context: CommandContext<Parts>): Answer | Promise<Answer> {
   const { server, client, words, args } = context;
   const allowed = server.config.current.enableDebugCommand;
@@ -31,7 +28,7 @@ function debug(context: CommandContext<Parts>): Answer | Promise<Answer> {
     return answer === undefined ? OK : answer;
   };
   // A transaction has waited already, and may hold the shards that the log needs to catch up.
-  const barrier = READS.includes(name) && !context.isQueued ? readBarrier(server, context.connection) : undefined;
+  const barrier = subcommand.reads === true && !context.isQueued ? readBarrier(server, context.connection) : undefined;
   return barrier === undefined ? run() : barrier.then((error) => error ?? run());
 }
 

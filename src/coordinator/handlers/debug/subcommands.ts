@@ -89,7 +89,19 @@ type Run = (
   args: readonly Uint8Array[],
 ) => Answer | Promise<Answer> | undefined;
 
-interface Subcommand {
+/** How a subcommand uses the keys in the shards. */
+interface KeyUse {
+  /** Like any read, it sees all acknowledged writes. */
+  readonly reads?: boolean;
+  /** It concerns the connection's database, which therefore must not be the leaderless one. */
+  readonly isInDatabase?: boolean;
+}
+
+const READS_ANY: KeyUse = { reads: true };
+const READS_SELECTED: KeyUse = { reads: true, isInDatabase: true };
+const WRITES_SELECTED: KeyUse = { isInDatabase: true };
+
+interface Subcommand extends KeyUse {
   /** Minimum and maximum argument count. */
   readonly minArgs: number;
   readonly maxArgs: number;
@@ -100,8 +112,15 @@ interface Subcommand {
 
 const ACTIVE_EXPIRE = commandId('_active-expire');
 
-function entry(name: string, [minArgs, maxArgs]: readonly [number, number], usage: string, about: string, run: Run) {
-  return [name, { minArgs, maxArgs, usage, about, run }] as const;
+function entry(
+  name: string,
+  [minArgs, maxArgs]: readonly [number, number],
+  usage: string,
+  about: string,
+  run: Run,
+  use?: KeyUse,
+) {
+  return [name, { minArgs, maxArgs, usage, about, run, ...use }] as const;
 }
 
 /** A no-op, for subcommands that Redis's tests call but that have no meaning here. */
@@ -141,35 +160,35 @@ export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subc
   entry('change-repl-id', [0, 0], '', 'Has no effect.', accept),
   entry('config-rewrite-force-all', [0, 0], '', 'Like CONFIG REWRITE, with all options.',
     ({ server }) => rewriteConfig(server, { force: true })),
-  entry('digest', [0, 0], '', 'Return a signature of all keys and values.', (context) => digest(context)),
+  entry('digest', [0, 0], '', 'Return a signature of all keys and values.', (context) => digest(context), READS_ANY),
   entry('digest-value', [0, Number.POSITIVE_INFINITY], '<key> [<key> ...]', 'Return signatures of values.',
-    (context, _, keys) => digestValue(context, keys)),
+    (context, _, keys) => digestValue(context, keys), READS_SELECTED),
   entry('error', [1, 1], '<string>', 'Return an error with this text.', (_, [text = '']) => new Failure(text)),
   entry('htstats', [1, 1], '<dbid>', 'Return how the keys of a database spread over the shards.',
-    (context, [word]) => hashTableStats(context, integerOf(word))),
+    (context, [word]) => hashTableStats(context, integerOf(word)), READS_ANY),
   entry('htstats-key', [1, 1], '<key>', 'Always fails: no value is encoded as a hash table.',
     (context, _, args) => otherEncoding(context, keyOf(args),
-      'ERR The value stored at the specified key is not represented using an hash table')),
+      'ERR The value stored at the specified key is not represented using an hash table'), READS_SELECTED),
   entry('listpack', [1, 1], '<key>', 'Always fails: no value is encoded as a listpack.',
-    (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a listpack encoded object.')),
+    (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a listpack encoded object.'), READS_SELECTED),
   entry('loadaof', [0, 0], '', 'Not supported.', () => NO_LOADAOF),
   entry('log', [1, 1], '<message>', "Write a message to the server's log.",
     ({ server }, [message = '']) => { server.log.warning(`DEBUG LOG: ${message}`); return undefined; }),
   entry('object', [1, 2], '<key>', 'Show how the value at a key is stored.',
-    (context, _, args) => object(context, keyOf(args))),
+    (context, _, args) => object(context, keyOf(args)), READS_SELECTED),
   entry('pause-cron', [1, 1], '<0|1>', 'Has no effect.', accept),
   entry('populate', [1, 3], '<count> [<prefix>] [<size>]', 'Create key:0, key:1 and so on. Existing keys are kept.',
-    (context, words) => populate(context, words)),
+    (context, words) => populate(context, words), WRITES_SELECTED),
   entry('protocol', [1, 1], '<type>', 'Return a reply of a type: string, integer, double, bignum, null, array, set, ' +
     'map, attrib, push, verbatim, true, false.',
     ({ server, connection }, [type = '']) => protocolReply(type, server.acceptor.records.protocol(connection))),
   entry('quicklist', [1, 2], '<key> [<0|1>]', 'Always fails: no value is stored as a quicklist.',
-    (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a quicklist encoded object.')),
+    (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a quicklist encoded object.'), READS_SELECTED),
   entry('quicklist-packed-threshold', [1, 1], '<size>', 'Has no effect.', accept),
   entry('reload', [0, 3], '[NOSAVE]', 'Save the RDB file, unless NOSAVE, and load it. Not with a log.', reload),
   entry('replybuffer', [2, 2], '<PEAK-RESET-TIME|RESIZING> <value>', 'Has no effect.', accept),
   entry('sdslen', [1, 1], '<key>', 'Show the lengths of a key and its value.',
-    (context, _, args) => sdslen(context, keyOf(args))),
+    (context, _, args) => sdslen(context, keyOf(args)), READS_SELECTED),
   entry('set-active-expire', [1, 1], '<0|1>', 'Turn background expiry of keys off or on.', setActiveExpire),
   entry('set-disable-deny-scripts', [1, 1], '<0|1>', 'Forbid or allow DEBUG PROTOCOL and SLEEP in scripts.',
     ({ server }, [word]) => { server.scripts.allowsDebug = integerOf(word) !== 0; return undefined; }),
