@@ -17,10 +17,8 @@ export function problemWithQuorum(size: number, status: RaftStatus): string | un
     return `ERR the write quorum is at most a majority, ${most} of ${voters.length} voters: WAIT waits for more copies`;
   }
   // The change could not commit, and the leader would step down without a successor.
-  const needed = writeQuorum(voters.length, size);
-  const silent = voters.filter((voter) => !answers(status, voter));
-  if (voters.length - silent.length >= needed) return undefined;
-  return `ERR ${needed} of ${voters.length} voters would be needed for a write; can't be reached: ${silent.join(', ')}`;
+  const lack = lackOf(voters, writeQuorum(voters.length, size), (voter) => answers(status, voter));
+  return lack && `ERR ${lack.needed} would be needed for a write; ${lack.silent}`;
 }
 
 /** A leader that needs less than a majority may lead although no successor could be elected. */
@@ -29,9 +27,8 @@ export function problemWithTransfer(status: RaftStatus): string | undefined {
   const lacking = unelectable(status.membership, (voter) => answers(status, voter));
   if (lacking === undefined) return undefined;
   const { voters, chosen } = lacking;
-  const silent = voters.filter((voter) => !answers(status, voter));
-  const needed = electionQuorum(voters.length, chosen);
-  return `ERR ${needed} of ${voters.length} voters are needed for an election; can't be reached: ${silent.join(', ')}`;
+  const lack = lackOf(voters, electionQuorum(voters.length, chosen), (voter) => answers(status, voter));
+  return lack && `ERR ${lack.needed} are needed for an election; ${lack.silent}`;
 }
 
 /** Without a quorum of the remaining voters, the change would stop all writes, and could not be taken back. */
@@ -44,9 +41,19 @@ export function problemWithRemoval(
   const voters = membership.voters.filter((voter) => voter !== node);
   if (voters.length === 0 || voters.length === membership.voters.length) return undefined;
   const needed = (node === own ? electionQuorum : writeQuorum)(voters.length, membership.writeQuorum);
-  const silent = voters.filter((voter) => voter !== own && !(answers(status, voter) && isConnected(voter)));
+  const lack = lackOf(voters, needed, (voter) => voter === own || (answers(status, voter) && isConnected(voter)));
+  return lack && `ERR without node ${node}, ${lack.needed} would be needed; ${lack.silent}`;
+}
+
+/** The parts of an error message, if fewer than `needed` voters are up. */
+function lackOf(
+  voters: readonly NodeId[],
+  needed: number,
+  isUp: (voter: NodeId) => boolean,
+): { readonly needed: string; readonly silent: string } | undefined {
+  const silent = voters.filter((voter) => !isUp(voter));
   if (voters.length - silent.length >= needed) return undefined;
-  return `ERR without node ${node}, ${needed} of ${voters.length} voters would be needed; can't be reached: ${silent.join(', ')}`;
+  return { needed: `${needed} of ${voters.length} voters`, silent: `can't be reached: ${silent.join(', ')}` };
 }
 
 function answers({ peers }: RaftStatus, node: NodeId): boolean {
