@@ -49,7 +49,6 @@ export class RosterService {
   #isLookingUp = false;
   #isClosed = false;
   #roundsWithoutLease = 0;
-  #hasWarnedOfList = false;
   /** This node's end of its connections to the others. */
   local: string | undefined;
 
@@ -245,7 +244,6 @@ export class RosterService {
   #changed(roster: Roster, before: Roster | undefined): void {
     const { members, lost, size } = roster;
     const { log, groups, tracking } = this.#server;
-    const { listed } = this.#keeper;
     log.notice('the roster has changed', {
       nodes: members.map(({ name }) => name).join(' '),
       quorum: quorumOf(roster),
@@ -260,20 +258,19 @@ export class RosterService {
         group,
         action: 'none; the other groups take its slots',
       });
-    if (this.#hasWarnedOfList || majorityOf(listed) + majorityOf(size) > size) return;
-    this.#hasWarnedOfList = true;
-    log.warning(
-      'join leads to few of the nodes: if those restart while they are cut off, they begin a second cluster',
-      {
-        action: 'list all nodes in join, or a name that has all their addresses',
-      },
-    );
   }
 
   #explainWait(): void {
     const { log, groups } = this.#server;
     if (groups.membership.isDrained) return;
-    const { incarnation, contacts, nodes } = this.#keeper;
+    const { incarnation, contacts, nodes, shortList } = this.#keeper;
+    if (shortList !== undefined) {
+      log.warning('The cluster refuses this node, because a list of nodes would be too short', {
+        reason: `'join' of node ${shortList.node} leads to too few of the ${shortList.members} nodes`,
+        action: 'give all nodes the whole list, with CONFIG SET join or a restart; this node then joins by itself',
+      });
+      return;
+    }
     const { roster } = incarnation;
     const [needed, all] = roster === undefined ? [majorityOf(nodes), nodes] : [incarnation.quorum, roster.size];
     const { reports } = contacts;

@@ -1,8 +1,10 @@
 /** What does not go with `cluster-storage memory` is refused by name. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { Diskless, isReady } from '../../support/diskless.js';
 import { ask } from '../../support/groups.js';
+import { addressOf } from '../../support/growing.js';
 import { waitFor } from '../../support/wait.js';
 import { LONG, makeCluster, startCluster, type Three } from './support.js';
 
@@ -50,4 +52,20 @@ it("refuses an operator's repairs, which could bring back old values", LONG, asy
   for (const words of ['RAFT RECOVER', 'RAFT QUORUM 1', 'RAFT REMOVE b'])
     await expect(ask(node, ...words.split(' '))).rejects.toThrow('with cluster-storage memory');
   await expect(ask(node, 'CONFIG', 'SET', 'save', '1 1')).rejects.toThrow('writes no files');
+});
+
+it('keeps a node out until no list is too short for it', LONG, async () => {
+  const cluster = await Diskless.make(3, 1);
+  onTestFinished(() => cluster.end());
+  const [a, b, c] = cluster.nodes as Three;
+  // Alone, it is a majority of this list.
+  a.override({ join: addressOf(a) });
+  b.override({ join: [a, b].map(addressOf).join(',') });
+  for (const node of [a, b]) node.start();
+  await cluster.ready([a, b]);
+  c.start();
+  await waitFor(() => c.output.includes("'join' of node a leads to too few of the 3 nodes"), LONG.timeout);
+  expect(await isReady(c)).toBe(false);
+  await cluster.setLists();
+  await cluster.ready();
 });

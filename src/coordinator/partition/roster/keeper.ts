@@ -10,7 +10,7 @@ import type { Liveness } from '../links/liveness.js';
 import type { ClusterMap, GroupId } from '../protocol/map.js';
 import { Contacts, type Failure } from './contacts.js';
 import { Incarnation } from './incarnation.js';
-import { firstRoster, hasNoGroup, nextRoster, type Picture } from './plan.js';
+import { admitted, firstRoster, hasNoGroup, nextRoster, type Picture, withShortList } from './plan.js';
 import {
   blockingOf,
   type Holdings,
@@ -128,6 +128,16 @@ export class Keeper {
       remembered,
       ...this.contacts.reports.map((report) => (report.isDrained ? 0 : (report.listed ?? 0))),
     );
+  }
+
+  /** For a node outside the roster: the name of the one whose list keeps it out, as far as it can tell. */
+  get shortList(): { readonly node: string; readonly members: number } | undefined {
+    const own = this.#report();
+    const inside = this.contacts.reports.filter(({ cluster }) => cluster !== '');
+    const all = inside.flatMap(({ self, roster }) => roster?.members ?? self);
+    const members = new Set([own.self, ...all].map(({ name }) => name)).size;
+    const short = own.roster === undefined ? withShortList([own, ...inside], members) : undefined;
+    return short && { node: short.self.name, members };
   }
 
   /** The stopped nodes whose closed ports may have to make up for members. One that is off the list may run elsewhere. */
@@ -343,10 +353,9 @@ export class Keeper {
   #maybeFound(own: Report): void {
     const { contacts, nodes } = this;
     const { reports } = contacts;
-    const idle = reports.filter(
-      ({ isIdle }, i) => isIdle && reports.findIndex(({ self }) => self.name === reports[i]?.self.name) === i,
-    );
-    const others = idle.filter(({ self }) => self.name !== own.self.name);
+    // The longest lists first, because they admit the most nodes.
+    const idle = reports.filter(({ isIdle }) => isIdle).sort((a, b) => (b.listed ?? 0) - (a.listed ?? 0));
+    const others = admitted(idle, [own.self], [own]);
     const isPossible =
       own.isIdle && others.length + 1 >= majorityOf(nodes) && reports.every(({ cluster }) => cluster === '');
     const isOpen = (address: HostPort): boolean => {

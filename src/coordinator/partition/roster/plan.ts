@@ -1,4 +1,5 @@
 /** Which roster should come next. A wrong plan costs keys, but is never unsafe (incarnation.ts). */
+import { majorityOf } from '../../../base/majority.js';
 import { DEFAULT_REPLICAS } from '../../../rings/messages/peer-address.js';
 import { binsOf, type ClusterMap, findGroup, type Group, type GroupId, liveGroups } from '../protocol/map.js';
 import { blockingOf, type Member, quorumOf, type Report, type Roster, stoppedOf } from './roster.js';
@@ -19,6 +20,26 @@ export interface Picture {
   readonly map: ClusterMap | undefined;
   /** The groups that the map has listed only for a short time. */
   readonly recent: readonly GroupId[];
+}
+
+/** The first node whose `join` is too short for so many members: a majority of its list and one of theirs could be apart. */
+export function withShortList(reports: readonly Report[], members: number): Report | undefined {
+  return reports.find(({ listed }) => listed !== undefined && majorityOf(listed) + majorityOf(members) <= members);
+}
+
+/** The applicants that `members` can take in. `reports` are those that the members have sent. */
+export function admitted(
+  applicants: readonly Report[],
+  members: readonly Member[],
+  reports: readonly Report[],
+): Report[] {
+  const taken: Report[] = [];
+  for (const applicant of applicants) {
+    const all = [...members, ...taken.map(({ self }) => self)];
+    if (all.some(({ name }) => name === applicant.self.name)) continue;
+    if (withShortList([...reports, ...taken, applicant], all.length + 1) === undefined) taken.push(applicant);
+  }
+  return taken;
 }
 
 export function firstRoster(founder: Report, others: readonly Report[], nodes: number): Roster {
@@ -57,7 +78,14 @@ export function nextRoster(picture: Picture): Roster | undefined {
   const drained = up.filter(({ isDrained }) => isDrained).map(({ self }) => self);
   const members = roster.members.filter(({ id }) => ![...down, ...drained].some((member) => member.id === id));
   const stayed = members.length;
-  for (const { self } of applicants) if (!members.some(({ name }) => name === self.name)) members.push(self);
+  const staying = up.filter(({ isDrained }) => !isDrained);
+  // The list of a member that has not reported may be too short for a larger cluster.
+  const room = isComplete(picture) ? undefined : roster.size - stayed;
+  members.push(
+    ...admitted(applicants, members, staying)
+      .slice(0, room)
+      .map(({ self }) => self),
+  );
   const { lost, heir } = giveUp(picture);
   const isInGroup = (name: string): boolean =>
     map === undefined || liveGroups(map).some(({ nodes }) => nodes.some((node) => node.name === name));
