@@ -1,5 +1,6 @@
 /** The keys of a node by bin, as moves and the balancer need them. */
 import type { BinExport } from './protocol/ports.js';
+import type { DatabaseCount } from './protocol/report.js';
 
 export type { BinExport };
 
@@ -35,4 +36,5 @@ export interface BinData {
   /** The memory that counts towards the limit. */
   liveBytes(): number;
   sizes(): Promise<BinSizes>;
+  databases(): DatabaseCount[];
 }

@@ -8,7 +8,7 @@ import { MemberWatch } from './member-watch.js';
 import { type Change, mapAfter, ownGroup } from './protocol/changes.js';
 import { binsOf, type ClusterMap, type GroupNode, newsOf } from './protocol/map.js';
 import type { Mover } from './protocol/mover.js';
-import type { BinLoad, GroupReport } from './protocol/report.js';
+import type { BinLoad, DatabaseCount, GroupReport } from './protocol/report.js';
 import type { GroupState } from './protocol/state.js';
 import type { GroupReplica, ReplicaParts } from './replica.js';
 
@@ -55,6 +55,7 @@ export class Leader {
   readonly #parts: Environment & ReplicaParts;
   readonly #replica: GroupReplica;
   readonly #mapAfter = memoLast(mapAfter);
+  #databases: readonly DatabaseCount[] = [];
   #isProposing = false;
 
   constructor(parts: Environment & ReplicaParts, replica: GroupReplica) {
@@ -65,6 +66,7 @@ export class Leader {
   async measure(): Promise<void> {
     const { data, elapsed } = this.#parts;
     this.meter.note(await data.sizes(), elapsed());
+    this.#databases = data.databases();
   }
 
   review(state: GroupState, status: ConsensusStatus): void {
@@ -105,6 +107,7 @@ export class Leader {
       level: status.level,
       commit: status.commitIndex,
       bins: this.meter.loadsOf(state),
+      databases: this.#databases,
       nodes: this.members.reports(status, elapsed()),
       moves: mover.reports.filter(({ from }) => from === state.id),
     };

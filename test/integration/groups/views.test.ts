@@ -146,6 +146,27 @@ describe('commands on all keys', () => {
     expect(await client.exists('key')).toBe(0);
   });
 
+  it('count the databases of all groups in INFO keyspace, and in the stats of memcached', async () => {
+    await fill(300);
+    for (const key of KEYS) await plain.set(key, 'value', 'EX', 9000);
+    for (const database of [1, 2]) {
+      const client = connect(first);
+      await client.select(database);
+      await client.set('key', 'value');
+    }
+    const lines = ['db0:keys=302,expires=2', 'db1:keys=1,expires=0', 'db2:keys=1,expires=0'];
+    const section = `# Keyspace\r\n${lines.map((line) => `${line},avg_ttl=0\r\n`).join('')}`;
+    for (const node of [first, await cluster.leader(1)]) {
+      expect(await ask(node, 'INFO', 'keyspace')).toBe(section);
+      await waitFor(async () => String(await ask(node, 'INFO')).includes(section));
+      const socket = createConnection(node.ports.memcached, '127.0.0.1').end('stats\r\nquit\r\n');
+      expect((await socket.toArray()).join('')).toContain('STAT curr_items 302\r\n');
+    }
+    const aware = connect(first);
+    await aware.readwrite();
+    expect(await aware.info('keyspace')).toContain(`db0:keys=${await aware.dbsize()},expires=1,`);
+  });
+
   it('scan every key while bins move behind the cursor', async () => {
     const keys = await fill(1000);
     const found = new Set<string>();
@@ -162,8 +183,10 @@ describe('commands on all keys', () => {
     }
     expect([...found].sort()).toEqual(keys);
     const moving = cluster.move(0, 1, bins).then(() => true);
-    do expect(await plain.dbsize()).toBe(1000);
-    while (!(await Promise.race([moving, false])));
+    do {
+      expect(await plain.dbsize()).toBe(1000);
+      expect(await plain.info('keyspace')).toContain('db0:keys=1000,');
+    } while (!(await Promise.race([moving, false])));
   });
 
   it('cover the cluster over HTTP and for memcached', async () => {

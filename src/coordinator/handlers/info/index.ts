@@ -13,6 +13,7 @@ import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import type { LimitParts } from '../../../acceptor/shards/database-limits.js';
 import type { StatsParts } from '../../../acceptor/stats/parts.js';
 import type { TlsParts } from '../../../acceptor/tls/parts.js';
+import { isWord } from '../../../config/commands/find-keys.js';
 import { Verbatim } from '../../../rings/messages/value.js';
 import type { BlockingParts } from '../../blocking/blocking.js';
 import type { LeaderlessParts } from '../../leaderless/leaderless.js';
@@ -25,6 +26,7 @@ import type { LoggedUnitParts } from '../../transactions/logged/logged-units.js'
 import type { UnitParts } from '../../transactions/parts.js';
 import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 import type { WatchParts } from '../../transactions/watches.js';
+import { missesOtherGroups, waiting } from '../partition/everywhere/helpers.js';
 import { CLIENTS } from './clients.js';
 import { CLUSTER } from './cluster.js';
 import { COMMANDSTATS } from './commandstats.js';
@@ -33,7 +35,7 @@ import { CURVE } from './curve.js';
 import { DATABASES } from './databases.js';
 import { DISK_CACHE } from './disk-cache.js';
 import { ERRORSTATS } from './errorstats.js';
-import { KEYSPACE } from './keyspace.js';
+import { KEYSPACE, presentKeyspace, reportedKeyspace } from './keyspace.js';
 import { LATENCYSTATS } from './latencystats.js';
 import { MEMORY } from './memory.js';
 import { MODULES } from './modules.js';
@@ -42,7 +44,7 @@ import { PERSISTENCE } from './persistence.js';
 import { RAFT } from './raft.js';
 import { REPLICATION } from './replication.js';
 import { RINGSHARD } from './ringshard.js';
-import { type Section, SectionText, selectSections } from './section.js';
+import { type Fields, type Section, SectionText, selectSections } from './section.js';
 import { SERVER } from './server.js';
 import { STATS } from './stats.js';
 
@@ -94,13 +96,20 @@ export const SECTIONS: readonly Section<InfoParts>[] = [
 const TEXTS = new Map(SECTIONS.map((section) => [section, new SectionText(section.title)]));
 const DEFAULT_SECTIONS = selectSections([], SECTIONS);
 
-function textOf({ server, client, connection }: CommandContext<InfoParts>, section: Section<InfoParts>): string {
+type Context = CommandContext<InfoParts>;
+
+function fieldsOf(context: Context, section: Section<InfoParts>): Fields {
+  const { server, client, connection } = context;
+  if (section === KEYSPACE && missesOtherGroups(context)) return reportedKeyspace(server);
   const role = announcedRole(server.config.current, client);
-  const fields = section.fields(server, connection.socket, role, server.acceptor.records.database(connection));
+  return section.fields(server, connection.socket, role, server.acceptor.records.database(connection));
+}
+
+function textOf(context: Context, section: Section<InfoParts>, fields: Fields = fieldsOf(context, section)): string {
   return (TEXTS.get(section) as SectionText).render(fields);
 }
 
-function* namedSections(context: CommandContext<InfoParts>): Steps<Answer> {
+function* namedSections(context: Context): Steps<Answer> {
   const texts: string[] = [];
   const names = yield* knownNames(context.words, (name) => selectSections([name], SECTIONS).length !== 0);
   for (const section of selectSections(names, SECTIONS)) {
@@ -111,9 +120,13 @@ function* namedSections(context: CommandContext<InfoParts>): Steps<Answer> {
   return new Verbatim(texts.join('\r\n'));
 }
 
-export const INFO_HANDLERS: Handlers<InfoParts> = {
-  info: (context) =>
-    context.args.length === 0
-      ? new Verbatim(DEFAULT_SECTIONS.map((section) => textOf(context, section)).join('\r\n'))
-      : context.server.slices.run(namedSections(context), context),
-};
+function info(context: Context): Answer | Promise<Answer> {
+  const { server, args, isQueued } = context;
+  if (args.length === 0) return new Verbatim(DEFAULT_SECTIONS.map((section) => textOf(context, section)).join('\r\n'));
+  // Tools choose the databases to dump by this reply. A transaction holds shards, and so cannot wait for it.
+  if (args.length === 1 && isWord(args[0], 'keyspace') && isQueued !== true && missesOtherGroups(context))
+    return waiting(context, presentKeyspace(server)).then((fields) => new Verbatim(textOf(context, KEYSPACE, fields)));
+  return server.slices.run(namedSections(context), context);
+}
+
+export const INFO_HANDLERS: Handlers<InfoParts> = { info };

@@ -9,6 +9,7 @@ import { BIN_ABSENT, BIN_IMPORTING } from '../../../engine/layout/bins.js';
 import type { BinData } from '../bin-data.js';
 import { CHUNK_BYTES, CHUNK_WEIGHT, callShard, type DataParts, shardsOf, tableOf } from './calls.js';
 import { Census } from './census.js';
+import { countDatabases } from './databases.js';
 import { ShardExports } from './export.js';
 import { Loader } from './loader.js';
 
@@ -93,5 +94,6 @@ export function makeBinData(parts: DataParts & Pick<TrackingParts & Environment,
     evicts: () => evictsMost(parts),
     liveBytes: () => ports.reduce((sum, { engine }) => sum + engine.exports.liveBytes(), 0),
     sizes: () => census.sizes(),
+    databases: () => countDatabases(parts),
   };
 }

@@ -38,6 +38,14 @@ export function sizeOf({ bytes, diskBytes = 0 }: BinLoad): number {
   return bytes + diskBytes;
 }
 
+export interface DatabaseCount {
+  readonly database: number;
+  readonly keys: number;
+  /** The keys that expire, and the hashes with fields that do. */
+  readonly expires: number;
+  readonly hashes: number;
+}
+
 export interface NodeReport {
   readonly name: string;
   /** How long the leader has had no connection to it; 0 if it has one. */
@@ -68,6 +76,8 @@ export interface GroupReport {
   readonly commit: number;
   /** The bins that the group owns; none until the leader has measured them. */
   readonly bins: readonly BinLoad[];
+  /** Those that have keys, when the bins were measured. 0.5.0 leaves this out. */
+  readonly databases?: readonly DatabaseCount[];
   readonly nodes: readonly NodeReport[];
   /** The latest moves that this leader has run, oldest first. */
   readonly moves: readonly MoveReport[];

@@ -2,6 +2,7 @@
 
 import { MEMCACHED_VERSION } from '../../../../config/commands/texts/memcached.js';
 import { VERSION } from '../../../../version.js';
+import { reportedCounts } from '../../../partition/everywhere/databases.js';
 import type { MemcachedParts } from '../parts.js';
 import type { Stat } from './baseline.js';
 
@@ -24,7 +25,11 @@ export function general({ server, baseline, flusher, udp }: MemcachedParts): rea
   const datagrams = udp();
   const { bytesIn, bytesOut } = counters.flow();
   const cpu = process.cpuUsage();
-  const items = ports.reduce((sum, { engine }) => sum + engine.exports.keysIn(0), 0);
+  const elsewhere = reportedCounts(server.groups).reduce(
+    (sum, { database, keys }) => sum + (database === 0 ? keys : 0),
+    0,
+  );
+  const items = ports.reduce((sum, { engine }) => sum + engine.exports.keysIn(0), elsewhere);
   return [
     ['pid', process.pid],
     ['uptime', Math.floor((elapsed() - since) / 1000)],
