@@ -15,6 +15,16 @@ const ROUNDS = 10;
 
 const KINDS: Record<string, (near: string, far: string) => Word[][]> = {
   MGET: (near, far) => [['MGET', near, far]],
+  'MSET, MGET and DEL': (near, far) => [
+    ['MSET', near, 1, far, 1],
+    ['MGET', near, far],
+    ['DEL', near, far],
+  ],
+  'a split series': (...keys) => [
+    ['MULTI'],
+    ...[1, 2, 3].flatMap((i) => keys.map((key) => ['SET', `${key}${i}`, 1])),
+    ['EXEC'],
+  ],
   'a long SET': (near, far) => [
     ['SET', far, PAGE],
     ['SET', near, PAGE],

@@ -99,6 +99,35 @@ it.each([[[NEAR]], [[FAR]], [[NEAR, FAR, ALSO_NEAR]]])(
   },
 );
 
+it("keeps each key's order in pipelines of batches and other requests, whose clients share their locks", async () => {
+  const run = async (name: number): Promise<void> => {
+    const [near, far, other] = [NEAR, FAR, ALSO_NEAR].map((tag) => `${tag}${name}`) as [string, string, string];
+    const series = [1, 2, 3].flatMap((i) => [near, far].map((key) => ['INCR', `${key}:${i}`]));
+    const exchanges = Array.from({ length: 20 }, (_, i): [Word[], unknown][] => [
+      [['SET', far, 'first'], 'OK'],
+      [['MSET', near, i, far, i], 'OK'],
+      [['INCR', other], i + 1],
+      [
+        ['MGET', near, far],
+        [`${i}`, `${i}`],
+      ],
+      [['MULTI'], 'OK'],
+      ...series.map((words): [Word[], unknown] => [words, 'QUEUED']),
+      [['EXEC'], series.map(() => i + 1)],
+      [['EXISTS', other, far], 2],
+      [['INCR', i % 2 === 0 ? near : far], i + 1],
+      [['DEL', near, far], 2],
+      [['MULTI'], 'OK'],
+      [['GET', near], 'QUEUED'],
+      [['EXEC'], [null]],
+    ]).flat();
+    const client = await open(name % 2 === 0 ? asked : owner);
+    client.send(Buffer.concat(exchanges.map(([words]) => request(...words))));
+    expect((await client.replies(exchanges.length)).map(plain)).toEqual(exchanges.map(([, reply]) => reply));
+  };
+  await Promise.all([0, 1, 2, 3, 4, 5].map(run));
+});
+
 it('loses no update of clients that watch keys of two groups', async () => {
   const add = async (node: ClusterNode) => {
     const client = await open(node);

@@ -156,6 +156,52 @@ it('shows no read and no blocked pop a half-done unit', async () => {
   expect(await Promise.all([...pops, ...reads])).toEqual([[list, 'first'], [list, 'second'], 'whole', ['whole', null]]);
 });
 
+it('shows none to a read at a follower, and to none of all keys, while PING and READONLY clients go on', async () => {
+  const [holder, long] = [await holding(KEY), `${KEY}:${'x'.repeat(2 ** 18)}`];
+  await holder.call('SET', KEY, 'half');
+  await holder.call('SET', `${KEY}:gone`, 1);
+  const reads = [
+    pipe(follower, ['GET', KEY]),
+    pipe(follower, ['MGET', KEY, long]),
+    pipe(follower, ['MGET', KEY, FAR]),
+    pipe(follower, ['LCS', KEY, `${KEY}:whole`]),
+    pipe(follower, ...transaction(['GET', KEY])),
+    pipe(follower, ['EVAL_RO', "return redis.call('GET', KEYS[1])", 1, KEY]),
+    overMemcached(follower, `get ${KEY}\r\n`),
+    ...[owner, follower, far].flatMap((node) => [pipe(node, ['KEYS', '*:gone']), pipe(node, ['DBSIZE'])]),
+  ];
+  await expectWaiting(holder, reads);
+  expect([await pipe(follower, ['PING']), await pipe(follower, ['READONLY'], ['GET', OTHER])]).toEqual(['PONG', null]);
+  await holder.call('MSET', KEY, 'whole', `${KEY}:whole`, 'whole');
+  await holder.call('DEL', `${KEY}:gone`);
+  unlock(holder);
+  const ofKeys = ['whole', ['whole', null], ['whole', null], 'whole', ['whole'], 'whole'];
+  const value = `VALUE ${KEY} 0 5\r\nwhole\r\nEND\r\n`;
+  expect(await Promise.all(reads)).toEqual([...ofKeys, value, [], 3, [], 3, [], 3]);
+});
+
+it('flushes no group while a slot of another is locked', async () => {
+  await ask(far, 'SET', FAR, 'kept');
+  const holder = await holding(KEY);
+  const flush = pipe(far, ['FLUSHALL']);
+  await expectWaiting(holder, [flush]);
+  expect(await ask(far, 'GET', FAR)).toBe('kept');
+  unlock(holder);
+  expect([await flush, await ask(far, 'GET', FAR)]).toEqual(['OK', null]);
+});
+
+it("lets no batch wait for good for a slot that only another client's batch needs", async () => {
+  const holder = await holding(KEY);
+  const clients = await Promise.all([1, 2, 3, 4, 5, 6].map(() => open(far)));
+  // The first is a cohort of its own, and the others share the next.
+  const keys = [OTHER, OTHER, KEY, OTHER, OTHER, OTHER];
+  const batches = clients.map((client, i) => client.call('MSET', `${keys[i]}`, i, tagIn(11 + 2 * i), i));
+  expect(await Promise.all(batches.toSpliced(2, 1))).toEqual(['OK', 'OK', 'OK', 'OK', 'OK']);
+  await expectWaiting(holder, batches.slice(2, 3));
+  unlock(holder);
+  expect(await batches[2]).toBe('OK');
+});
+
 it('lets readers share a slot, until a write waits for it', async () => {
   const holder = await holding(KEY, { isShared: true });
   expect(await pipe(far, ...transaction(['GET', KEY], ['GET', FAR]))).toEqual([null, null]);

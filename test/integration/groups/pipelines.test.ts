@@ -109,6 +109,29 @@ it.each([
   expect(plain(await listener.reply())).toEqual(['message', 'after', 'm']);
 });
 
+const QUEUE = `${tagIn(0)}queue`;
+const PUSH = ['EVAL', "return redis.call('RPUSH', KEYS[1], 'job')", 1, QUEUE];
+
+it.each([
+  ['alone', [['RPUSH', QUEUE, 'job']]],
+  ['in a transaction', [['MULTI'], ['RPUSH', QUEUE, 'job'], ['EXEC']]],
+  ['in a script', [PUSH]],
+  ['in the script of a transaction', [['MULTI'], PUSH, ['EXEC']]],
+])('pushes %s only after the earlier writes', async (_, requests) => {
+  await ask(asked, 'DEL', QUEUE);
+  await behindScript(requests, async () => expect(await ask(asked, 'LLEN', QUEUE)).toBe(0));
+  expect(await ask(asked, 'LLEN', QUEUE)).toBe(1);
+});
+
+it('sends a push at once if it follows the earlier writes to their group', async () => {
+  const [far, near] = [`${tagIn(1)}queue`, `${tagIn(0)}after pushes`];
+  const pushes = [['MULTI'], ['RPUSH', far, 'job'], ['EXEC'], [...PUSH.slice(0, -1), far], ['RPUSH', far, 'job']];
+  const replies = await behindScript([...pushes, ['SET', near, 'reached']], () =>
+    waitFor(async () => (await ask(asked, 'GET', near)) === 'reached'),
+  );
+  expect(replies.slice(2)).toEqual([[1], 2, 3, 'OK']);
+});
+
 it('sends a transaction with a PUBLISH at once if it follows the earlier requests to their group', async () => {
   const near = `${tagIn(0)}passed`;
   const requests = [['MULTI'], ['SET', `${tagIn(1)}published`, 1], ['PUBLISH', 'unheard', 'm'], ['EXEC']];

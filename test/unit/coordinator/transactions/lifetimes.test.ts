@@ -26,7 +26,9 @@ function make(mayPostpone = true) {
 
 it('shows each step the true expiry, and restores it at the end', async () => {
   const { state, lifetimes, send } = make();
-  expect(await send('incr', ':1', `:${WALL_MS + 5}`, ':1')).toBe(':1');
+  expect(await send('incr', `*3 :1 :${WALL_MS + 5} :1`)).toBe(':1');
+  // The key could expire between two requests.
+  expect(state.sent).toEqual(['multi; incr key; pexpiretime key; pexpire key 2000 gt; exec']);
   state.now = 500;
   expect(await send('incr', `*5 :1 :0 :2 :${WALL_MS + 501} :1`)).toBe(':2');
   expect(state.sent).toEqual([
@@ -38,7 +40,7 @@ it('shows each step the true expiry, and restores it at the end', async () => {
 
 it('leaves a distant expiry alone, however long a step takes', async () => {
   const { state, lifetimes, send } = make();
-  await send('incr', ':1', `:${WALL_MS + 60_000}`, ':0');
+  await send('incr', `*3 :1 :${WALL_MS + 60_000} :0`);
   state.now = 30_000;
   expect([lifetimes.hasNear, await send('get', ':1'), state.sent]).toEqual([false, ':1', ['get key']]);
   state.now = 59_500;
