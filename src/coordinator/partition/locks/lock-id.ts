@@ -18,10 +18,13 @@ export function lockOfSlot(database: number, slot: number): LockId {
   return database === 0 ? slot : DATABASE_LOCKS + database - 1;
 }
 
-/** The locks of all keys of a database, or of every database. */
-export function locksOfDatabase(database?: number): LockId[] {
+const FIRST_LOCKS = new Map<number, readonly LockId[]>();
+
+/** The locks of all keys of a database, or of every database. A long list is the same array each time. */
+export function locksOfDatabase(database?: number): readonly LockId[] {
   if (database !== undefined && database !== 0) return [lockOfSlot(database, 0)];
-  return Array.from({ length: database === 0 ? DATABASE_LOCKS : ESCALATION_LOCK }, (_, lock) => lock);
+  const count = database === 0 ? DATABASE_LOCKS : ESCALATION_LOCK;
+  return FIRST_LOCKS.getOrInsertComputed(count, (length) => Array.from({ length }, (_, lock) => lock));
 }
 
 export function lockOfKey(database: number, key: Word): LockId {

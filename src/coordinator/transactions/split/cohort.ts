@@ -32,23 +32,26 @@ interface Member {
 
 /** A cohort takes no further batch once it has this many keys, because other clients wait for its slots. */
 const KEYS_MAX = 1024;
-/** The next cohort begins after the last one, or after this time if that is slow. */
-const GATHER_MS = 10;
+/**
+ * The next cohort begins after the last one, unless that takes longer than this. The more slots it has, the likelier the
+ * next would only wait for them.
+ */
+const GATHER = { ms: 10, msPerKey: 0.1 } as const;
 /** A cohort waits this long for others' locks. Its members then go on by themselves, since most may not need those. */
 const WAIT_MS = 50;
 
 /** The size of a cohort. */
 export class Load {
-  #keys = 0;
+  keys = 0;
   #bytes = 0;
 
   add({ slots, bytes }: Batch): void {
-    this.#keys += slots.length;
+    this.keys += slots.length;
     this.#bytes += bytes;
   }
 
   get isFull(): boolean {
-    return this.#keys >= KEYS_MAX || this.#bytes >= SHARED_MAX;
+    return this.keys >= KEYS_MAX || this.#bytes >= SHARED_MAX;
   }
 }
 
@@ -81,7 +84,7 @@ async function serve(line: Member[], dialect: Dialect, end: () => void): Promise
     });
     const members = line.splice(0, last < 0 ? line.length : last + 1);
     const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = setTimeout(resolve, GATHER_MS);
+    const timer = setTimeout(resolve, GATHER.ms + GATHER.msPerKey * load.keys);
     const outcome = runTogether(members, dialect).finally(resolve);
     for (const [i, member] of members.entries()) {
       member.resolve(

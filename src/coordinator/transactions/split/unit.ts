@@ -57,6 +57,9 @@ export function keysOf(command: Command, args: readonly Uint8Array[]): Uint8Arra
   return keys;
 }
 
+const locksCoveredBy = (command: Command, database: number): readonly LockId[] =>
+  locksOfDatabase(coversEveryDatabase(command) ? undefined : database);
+
 /** The slots that a command needs: those of its keys, or all that it covers. */
 export function locksOfCall(
   { slices }: ForwardingParts,
@@ -64,7 +67,7 @@ export function locksOfCall(
   args: readonly Uint8Array[],
   database: number,
 ): Iterable<LockId> | Promise<Iterable<LockId>> {
-  if (coversDatabase(command)) return locksOfDatabase(coversEveryDatabase(command) ? undefined : database);
+  if (coversDatabase(command)) return locksCoveredBy(command, database);
   return hasKeys(command) ? slices.run(locksOfRequest(database, command, args)) : [];
 }
 
@@ -89,6 +92,8 @@ export class SplitUnit {
   /** That of the present step. */
   #dialect: Dialect = { database: 0, protocol: 2 };
   #own: OwnConnection | undefined;
+  /** The locks of its last SCAN, which the next page need not ask for again. */
+  #scanned: readonly LockId[] | undefined;
 
   constructor(server: UnitParts, client: Client, isReadOnly: boolean) {
     const { routing, elapsed, now, toWallClock } = server;
@@ -158,14 +163,17 @@ export class SplitUnit {
 
   async #call(command: Command, args: readonly Uint8Array[], dialect: Dialect, isReused: IsReused): Promise<Received> {
     const request: Words = [command.name, args];
+    if (coversDatabase(command)) {
+      const all = locksCoveredBy(command, dialect.database);
+      if (mayWrite(command)) return this.#writeAll(all, request, dialect);
+      if (all !== this.#scanned) for (const lock of all) this.locks.wanted.add(lock);
+      this.#scanned = all;
+      return this.readBeside(() => this.#sendPlain(request, dialect), dialect);
+    }
     const locks = [...(await locksOfCall(this.#server, command, args, dialect.database))];
     // An MSET that lacks a value is refused as a whole.
     const isIncomplete = splitOf(command) !== undefined && args.length % (command.keys[0]?.step ?? 1) !== 0;
     if (locks.length === 0 || isIncomplete) return this.#sendPlain(request, dialect);
-    if (coversDatabase(command)) {
-      if (mayWrite(command)) return this.#writeAll(locks, request, dialect);
-      return this.readBeside(() => this.#sendPlain(request, dialect), dialect, locks);
-    }
     // These leave no expiry to keep.
     const reuses = command.keys[0]?.access === 'RM' || command.name === 'mset' ? NEVER : isReused;
     if (locks.length === 1) {
@@ -202,8 +210,8 @@ export class SplitUnit {
   }
 
   /** No lock holds back SCAN and its like. They bypass the channels, so the unit must prove later that it had its locks. */
-  async readBeside<T>(read: () => Promise<T>, dialect: Dialect, locks: readonly LockId[] = []): Promise<T> {
-    await this.#send(locks, () => [], dialect, false);
+  async readBeside<T>(read: () => Promise<T>, dialect: Dialect): Promise<T> {
+    await this.#send([], () => [], dialect, false);
     const reply = await read();
     this.locks.doubt();
     return reply;
