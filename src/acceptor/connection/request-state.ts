@@ -3,7 +3,7 @@
  * read-only.
  */
 import { debugAssert } from '../../base/assert.js';
-import { CLAIMED_SIZE } from '../../engine/layout/routes.js';
+import { PENDING_SIZE } from '../../engine/layout/routes.js';
 import type { DeferredBatch } from './exchange.js';
 
 /** The one command that the acceptor may be running for a client (turn/acceptor-requests.ts). */
@@ -145,8 +145,8 @@ export class Forwarded extends InFlight {
    * A bit for each slot that its later requests must not use yet: those of MGETs that may be repeated, and of batches that
    * wait for their locks (transactions/split). Undefined without such requests.
    */
-  claimedSlots: Uint8Array | undefined;
-  #claims = 0;
+  pendingSlots: Uint8Array | undefined;
+  #pending = 0;
   #spareSlots: Uint8Array | undefined;
   #awaited: { readonly count: number; readonly resolve: () => void } | undefined;
 
@@ -169,21 +169,21 @@ export class Forwarded extends InFlight {
     this.writing = route;
   }
 
-  /** Counts a request that claims slots, until `endClaim`. */
-  beginClaim(): void {
+  /** Counts a request that has pending slots, until `endPending`. */
+  beginPending(): void {
     this.add(1);
-    this.#spareSlots ??= new Uint8Array(CLAIMED_SIZE);
-    if (this.#claims++ === 0) this.claimedSlots = this.#spareSlots.fill(0);
+    this.#spareSlots ??= new Uint8Array(PENDING_SIZE);
+    if (this.#pending++ === 0) this.pendingSlots = this.#spareSlots.fill(0);
   }
 
-  claim(slot: number): void {
-    const slots = this.claimedSlots as Uint8Array;
+  markPending(slot: number): void {
+    const slots = this.pendingSlots as Uint8Array;
     slots[slot >> 3] = (slots[slot >> 3] as number) | (1 << (slot & 7));
   }
 
-  endClaim(): void {
+  endPending(): void {
     this.add(-1);
-    if (--this.#claims === 0) this.claimedSlots = undefined;
+    if (--this.#pending === 0) this.pendingSlots = undefined;
   }
 
   countTags(tags: readonly string[], step: 1 | -1): void {

@@ -47,11 +47,11 @@ function mustFollow(
   command: Command,
   request: AcceptorRequest,
 ): boolean {
-  const { claimedSlots, writing } = connection.forwarded;
+  const { pendingSlots, writing } = connection.forwarded;
   if (mayRenewTag(connection, command, request)) return true;
   // These learn only from their routes whether they can overlap with such requests, and else wait by themselves.
-  const mayClaim = command.name === 'multi' || command.name === 'exec' || splitOf(command) !== undefined;
-  if (claimedSlots !== undefined && !mayClaim) return true;
+  const mayJoin = command.name === 'multi' || command.name === 'exec' || splitOf(command) !== undefined;
+  if (pendingSlots !== undefined && !mayJoin) return true;
   // Whoever pops an element may look for what was written before it, in any group.
   if (writing !== WRITING_ANYWHERE || !server.routing.isDivided) return false;
   return runsScript(command) ? mayPush(server, command, request.args) : wakes(command);

@@ -12,8 +12,8 @@ export const ROUTES_DIVIDED: u32 = 192;
 export const ROUTES_CHECKS_TAGS: u32 = 193;
 /** u8: 1 if the next call of the framer must look at ROUTES_LOCKS. */
 export const ROUTES_CHECKS_LOCKS: u32 = 194;
-/** u8: 1 if the next call of the framer must look at ROUTES_CLAIMED. */
-export const ROUTES_CHECKS_CLAIMS: u32 = 195;
+/** u8: 1 if the next call of the framer must look at ROUTES_PENDING. */
+export const ROUTES_CHECKS_PENDING: u32 = 195;
 /** u32: the most requests that the next call of the framer may forward. */
 export const ROUTES_FORWARD_LIMIT: u32 = 196;
 /** u32: the bytes used at ROUTES_RECORDS. */
@@ -39,9 +39,9 @@ export const LOCKS: u32 = DATABASE_LOCKS + 64;
 /** u32 by slot: when its last exclusive lock ended, in monotonic milliseconds that wrap around. */
 export const ROUTES_WRITTEN_AT: u32 = ROUTES_LOCKS + LOCKS;
 /** A bit by slot: an earlier request of the connection has yet to use it, or may read it again. */
-export const ROUTES_CLAIMED: u32 = ROUTES_WRITTEN_AT + 4 * DATABASE_LOCKS;
-export const CLAIMED_SIZE: u32 = DATABASE_LOCKS / 8;
-export const ROUTES_SIZE: u32 = ROUTES_CLAIMED + CLAIMED_SIZE;
+export const ROUTES_PENDING: u32 = ROUTES_WRITTEN_AT + 4 * DATABASE_LOCKS;
+export const PENDING_SIZE: u32 = DATABASE_LOCKS / 8;
+export const ROUTES_SIZE: u32 = ROUTES_PENDING + PENDING_SIZE;
 
 export const LOCK_FREE: u32 = 0;
 export const LOCK_SHARED: u32 = 1;

@@ -15,8 +15,8 @@ import { BIN_SLOTS } from "../layout/placement";
 import { QUEUEING_NEVER } from "../layout/queue";
 import {
   DATABASE_LOCKS, LOCK_FREE, LOCK_SHARED, PLACE_AWAY, PLACE_CROSS, PLACE_KEYED, PLACE_REACHING, PLACE_ROUTE_SHIFT,
-  PLACE_SCATTERED, ROUTES_BINS, ROUTES_CHECKS_CLAIMS, ROUTES_CHECKS_LOCKS, ROUTES_CHECKS_TAGS, ROUTES_CLAIMED,
-  ROUTES_DIVIDED, ROUTES_LOCKS, ROUTES_NEAR, ROUTES_WRITING, WRITING_ANYWHERE,
+  PLACE_SCATTERED, ROUTES_BINS, ROUTES_CHECKS_LOCKS, ROUTES_CHECKS_PENDING, ROUTES_CHECKS_TAGS, ROUTES_DIVIDED,
+  ROUTES_LOCKS, ROUTES_NEAR, ROUTES_PENDING, ROUTES_WRITING, WRITING_ANYWHERE,
 } from "../layout/routes";
 import { commandEntry } from "./commands";
 import { forward } from "./forward";
@@ -101,7 +101,7 @@ function noteWrite(flags: u32, place: u32): bool {
 
 /**
  * Returns false if the request may have to wait for the connection's earlier ones (handlers/pipelined.ts): a push or a
- * script for writes in other groups, and anything for a request that has claimed its slots. An import's RESTOREs do not wait.
+ * script for writes in other groups, and anything for a pending slot. An import's RESTOREs do not wait.
  */
 @inline
 function keepsOrder(id: u32, flags: u32, place: u32): bool {
@@ -110,13 +110,13 @@ function keepsOrder(id: u32, flags: u32, place: u32): bool {
   if ((<u32>load<u8>(commandEntry(id), COMMAND_QUEUEING) & QUEUEING_NEVER) == 0 && noteWrite(flags, place)) {
     if ((flags & COMMAND_UNIT) != 0 || ((flags & PUSHES) == PUSHES && id != RESTORE)) return false;
   }
-  return load<u8>(routes, ROUTES_CHECKS_CLAIMS) == 0 || ((flags & COMMAND_LOCAL) == 0 && !isClaimed(routes));
+  return load<u8>(routes, ROUTES_CHECKS_PENDING) == 0 || ((flags & COMMAND_LOCAL) == 0 && !meetsPending(routes));
 }
 
-function isClaimed(routes: usize): bool {
+function meetsPending(routes: usize): bool {
   for (let key = firstKey(frameAt); key != 0; key = nextKey(frameAt, key)) {
     const slot = slotOfArgument(keyArgument(key));
-    if (((<u32>load<u8>(routes + (slot >> 3), ROUTES_CLAIMED) >> (slot & 7)) & 1) != 0) return true;
+    if (((<u32>load<u8>(routes + (slot >> 3), ROUTES_PENDING) >> (slot & 7)) & 1) != 0) return true;
   }
   return false;
 }

@@ -18,12 +18,12 @@ import {
   BUNDLE_COUNT,
   BUNDLE_ROUTE,
   ROUTES_BUNDLE,
-  ROUTES_CHECKS_CLAIMS,
   ROUTES_CHECKS_LOCKS,
+  ROUTES_CHECKS_PENDING,
   ROUTES_CHECKS_TAGS,
-  ROUTES_CLAIMED,
   ROUTES_FORWARD_LIMIT,
   ROUTES_NOW,
+  ROUTES_PENDING,
   ROUTES_QUIET_COMMAND,
   ROUTES_WRITING,
 } from '../../../engine/layout/routes.js';
@@ -81,8 +81,8 @@ export class Forwarder implements Forwarding, BundleHost {
     unsigned[(address + ROUTES_FORWARD_LIMIT) >>> 2] = Math.max(forwarded.limit - forwarded.count, 1);
     bytes[address + ROUTES_CHECKS_TAGS] = Number(forwarded.tags !== undefined);
     bytes[address + ROUTES_CHECKS_LOCKS] = Number(locks?.binds(connection) === true);
-    bytes[address + ROUTES_CHECKS_CLAIMS] = Number(forwarded.claimedSlots !== undefined);
-    if (forwarded.claimedSlots !== undefined) bytes.set(forwarded.claimedSlots, address + ROUTES_CLAIMED);
+    bytes[address + ROUTES_CHECKS_PENDING] = Number(forwarded.pendingSlots !== undefined);
+    if (forwarded.pendingSlots !== undefined) bytes.set(forwarded.pendingSlots, address + ROUTES_PENDING);
     const isIdle = connection.exchanges.length === 0 && connection.staged === 0 && connection.queue === undefined;
     // Another node has put its clients' requests in order.
     bytes[address + ROUTES_WRITING] = isIdle || connection.hops !== 0 ? 0 : forwarded.writing;

@@ -196,7 +196,7 @@ export class Routing {
     if (refusal !== undefined) return refusal;
     if (!isDivisible && this.table.isCross(place)) return ways.underLocks;
     if ((place & PLACE_SCATTERED) !== 0) return this.#planScattered(client, command, request, ways, isolates);
-    if (connection.forwarded.claimedSlots !== undefined) return this.planAfterEarlier(connection);
+    if (connection.forwarded.pendingSlots !== undefined) return this.planAfterEarlier(connection);
     // Plain commands share a relay, as in the framer. Otherwise the end of a move would open a link for every client
     // that it has held.
     const mayShare = command.place === 'shard' && !blocks(command) && (place & PLACE_REACHING) === 0;

@@ -51,7 +51,7 @@ const PORTABLE: readonly string[] = ['publish', 'spublish', 'unwatch', 'time'];
 
 /** Whether the transaction must wait for the earlier replies unless it is split, as in handlers/pipelined.ts. */
 function mustFollow(server: Parts, { exchanges, forwarded }: Connection, queue: CommandQueue): boolean {
-  if (forwarded.claimedSlots !== undefined) return true;
+  if (forwarded.pendingSlots !== undefined) return true;
   if (exchanges.length === 0 || forwarded.writing !== WRITING_ANYWHERE) return false;
   const pushes = (frame: number): boolean => {
     const command = queue.commandOf(frame);

@@ -1,6 +1,6 @@
 /**
- * Gathers the batches of one connection's pipeline, so that they get into one cohort. Meanwhile they claim their slots, and
- * the connection's requests for other slots go on.
+ * Gathers the batches of one connection's pipeline, so that they get into one cohort. Meanwhile their slots are
+ * pending, and the connection's requests for other slots go on.
  *
  * Next: cohort.ts.
  */
@@ -53,8 +53,8 @@ class Gathering {
     const { server, connection } = this.#sender;
     const { forwarded } = connection;
     const index = this.batches.push(batch) - 1;
-    forwarded.beginClaim();
-    for (const slot of batch.slots) forwarded.claim(slot);
+    forwarded.beginPending();
+    for (const slot of batch.slots) forwarded.markPending(slot);
     this.#load.add(batch);
     if (this.#load.isFull) waitForReplies(connection);
     else waitAtLimit(connection);
@@ -62,7 +62,7 @@ class Gathering {
     try {
       return (await this.#answers)[index] as Answer;
     } finally {
-      forwarded.endClaim();
+      forwarded.endPending();
       if (forwarded.count === 0) server.routing.singles.relays.releaseSender(connection);
     }
   }

@@ -45,11 +45,11 @@ export function readQuietly(context: Context, ownerOf: (slot: number) => GroupId
   const earlier = LATEST.get(connection);
   const { promise, resolve } = Promise.withResolvers<Repetition | undefined>();
   LATEST.set(connection, promise);
-  forwarded.beginClaim();
+  forwarded.beginPending();
   const shares = atOnce(
     divide(command, args, (key) => {
       const slot = slotOf(key);
-      forwarded.claim(slot);
+      forwarded.markPending(slot);
       return ownerOf(slot);
     }),
   );
@@ -64,7 +64,7 @@ export function readQuietly(context: Context, ownerOf: (slot: number) => GroupId
       return await server.routing.singles.joinShares(context.client, command, args, shares, final);
     } finally {
       if (LATEST.get(connection) === promise) LATEST.delete(connection);
-      forwarded.endClaim();
+      forwarded.endPending();
       if (forwarded.count === 0) server.routing.singles.relays.releaseSender(connection);
       resolve(undefined);
     }

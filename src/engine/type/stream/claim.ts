@@ -64,7 +64,7 @@ function takeOptions(task: ClaimTask): void {
   while (task.argsLeft != 0) if (!takeOption(task)) return;
   if (task.deliveryTime < 0 || task.deliveryTime > task.time) task.deliveryTime = task.time;
   rewindIds(task);
-  changeStream(task, <u64>task.ids * 2, beginClaiming, conclude);
+  changeStream(task, <u64>task.ids * 2, beginPendinging, conclude);
 }
 
 function takeOption(task: ClaimTask): bool {
@@ -105,14 +105,14 @@ export function xautoclaim(task: ClaimTask): void {
   if (!openGroup(task)) return;
   const range = ranksBetween(pendingRank(task.stream, groupOfTask(task).number, start, false), endOfPending(task));
   const examined = loopOver(task, range, <u32>min<u64>(EXAMINED_PER_RESULT * task.resultsMax, u32.MAX_VALUE));
-  changeStream(task, <u64>examined + min(examined, task.resultsMax), beginClaiming, conclude);
+  changeStream(task, <u64>examined + min(examined, task.resultsMax), beginPendinging, conclude);
 }
 
 function endOfPending(task: ClaimTask): u32 {
   return pendingRank(task.stream, groupOfTask(task).number, maxId(), true);
 }
 
-function beginClaiming(task: ClaimTask): void {
+function beginPendinging(task: ClaimTask): void {
   if (isOlder(groupOfTask(task).lastId, task.position)) {
     editGroup(task.stream, task.group).lastId = task.position;
     task.total++;
