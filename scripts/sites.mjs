@@ -11,6 +11,7 @@ const PACKAGES = [
   ...['php-cli', 'php-intl', 'php-mbstring', 'php-redis', 'php-sqlite3', 'php-xml'],
   ...['php-illuminate-queue', 'php-illuminate-redis'],
   ...['python3-django-redis', 'python3-redis', 'ruby-redis', 'default-jdk-headless'],
+  ...['python3-celery', 'python3-django-cacheops', 'ruby-sidekiq'],
 ];
 
 const run = (program, args, cwd) => execFileSync(program, args, { cwd, stdio: ['ignore', 'inherit', 'inherit'] });

@@ -6,16 +6,13 @@ import { spawnSync } from 'node:child_process';
 import { Redis } from 'ioredis';
 import Redlock from 'redlock';
 import { expect, it, onTestFailed } from 'vitest';
-import { makeCluster } from '../../integration/diskless/support.js';
 import { Child } from '../../support/child.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
-import type { Diskless } from '../../support/diskless.js';
-import { pathOf } from '../../support/frameworks.js';
 import { ask } from '../../support/groups.js';
 import { waitFor } from '../../support/wait.js';
 import { closing, range } from '../library.js';
-import { startBalancer } from './balancer.js';
 import { LONG } from './deploy.js';
+import { fixture, Rolling, SHAPES } from './rolling.js';
 
 const HAS_LARAVEL = spawnSync('php', ['-r', "require 'Illuminate/Redis/autoload.php';"]).status === 0;
 const LIMIT = 3;
@@ -44,45 +41,27 @@ async function compete(port: number, round: number): Promise<void> {
 }
 
 const queueAt = (port: number, role: string): Child => {
-  const child = new Child('php', [pathOf('test/fixtures/sites/queue.php'), role, `${port}`]);
+  const child = new Child('php', [fixture('queue.php'), role, `${port}`]);
   return closing(child, () => child.kill());
 };
-
-/** As docs/guide/sites.md advises, a node leaves the balancer before it stops. */
-async function restartAll(cluster: Diskless, list: (nodes: ClusterNode[]) => void, work: () => Promise<void>) {
-  const hasClients = async (node: ClusterNode) => /cmd=(eval|hello|info)/.test(await clientsOf(node));
-  for (const node of cluster.nodes) {
-    list(cluster.others(node));
-    await work();
-    await waitFor(async () => !(await hasClients(node)));
-    await node.terminate();
-    await work();
-    await cluster.heal();
-    list(cluster.nodes);
-    await cluster.settle(cluster.nodes, 16);
-    await work();
-  }
-}
 
 /** Without the other nodes' relays. */
 async function clientsOf(node: ClusterNode): Promise<string> {
   return String(await ask(node, 'CLIENT', 'LIST')).replace(/^.*(lib-name=ringshard|addr=in-process).*$/gm, '');
 }
 
-it.skipIf(!HAS_LARAVEL).each([
-  { count: 3, replicas: 1 },
-  { count: 4, replicas: 3 },
-])('no job is lost or runs twice, and no lock has two holders: $count nodes, $replicas copies', LONG, async (shape) => {
-  const options = { maxmemory: '64mb', 'shutdown-timeout': 200, 'cluster-write-timeout': 60_000, 'cluster-tick': 100 };
-  const cluster = await makeCluster(shape.count, shape.replicas, options);
-  for (const node of cluster.nodes) node.command = ['cache'];
-  await (await cluster.heal()).settle();
-  let listed = cluster.nodes;
-  const port = await startBalancer(() => listed);
+/** These clients do not repeat a request whose connection has closed, so a node stops only once they have left. */
+const clientsLeave = (node: ClusterNode) => waitFor(async () => !/cmd=(eval|hello|info)/.test(await clientsOf(node)));
+
+const NAME = 'no job is lost or runs twice, and no lock has two holders: $count nodes, $replicas copies';
+
+it.skipIf(!HAS_LARAVEL).each(SHAPES)(NAME, LONG, async (shape) => {
+  const rolling = await Rolling.start(shape);
+  const { cluster, port } = rolling;
   const producer = queueAt(port, 'producer');
   const workers = range(6).map(() => queueAt(port, 'worker'));
   const all = [producer, ...workers];
-  onTestFailed(() => console.log(`${all.map(({ errors }) => errors).join('')}\n${cluster.outputs()}`));
+  onTestFailed(() => console.log(all.map(({ errors }) => errors).join('')));
   const jobs = () => workers.flatMap(({ output }) => output.match(/^\d+$/gm) ?? []).map(Number);
   let [rounds, isOver] = [0, false];
   const competing = (async () => {
@@ -97,7 +76,7 @@ it.skipIf(!HAS_LARAVEL).each([
     await Promise.race([competing, waitFor(hasAdvanced, 120_000)]);
   };
   try {
-    await restartAll(cluster, (nodes) => (listed = nodes), work);
+    for (const node of cluster.nodes) await rolling.restart(node, work, clientsLeave);
   } finally {
     isOver = true;
   }

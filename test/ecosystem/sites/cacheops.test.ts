@@ -1,0 +1,20 @@
+/** django-cacheops on `ringshard cache --join`, through a rolling restart. `npm run sites` installs it. */
+import { spawnSync } from 'node:child_process';
+import { expect, it } from 'vitest';
+import { range } from '../library.js';
+import { LONG } from './deploy.js';
+import { fixture, NO_EVICTION, PYTHON, Rolling, SHAPES } from './rolling.js';
+
+// It cannot be imported without Django's settings.
+const HAS_CACHEOPS = spawnSync(PYTHON, ['-c', 'import pkgutil; assert pkgutil.find_loader("cacheops")']).status === 0;
+
+it.skipIf(!HAS_CACHEOPS).each(SHAPES)('no cached query is old: $count nodes, $replicas copies', LONG, async (shape) => {
+  const rolling = await Rolling.start(shape, NO_EVICTION);
+  // Each of them checks its own queries, and ends at the first wrong one.
+  const editors = range(3).map((owner) => rolling.run(PYTHON, fixture('cacheops_app.py'), owner, rolling.port));
+  const work = () => rolling.advance(editors, 'saved', 10);
+  await work();
+  for (const node of rolling.cluster.nodes) await rolling.restart(node, work);
+  await rolling.stop(editors);
+  expect(await rolling.splits()).toBeGreaterThan(0);
+});
