@@ -1,6 +1,6 @@
 /**
- * `npm run sites`: installs PHP, Laravel's queue, Java and clients of Redis from Debian, for test/ecosystem/sites. MediaWiki's packages are
- * only unpacked, because they depend on a web server, which Debian would start.
+ * `npm run sites`: installs PHP, Java, job queues, caches and clients of Redis from Debian, for test/ecosystem/sites. MediaWiki's
+ * packages are only unpacked, because they depend on a web server, which Debian would start.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';

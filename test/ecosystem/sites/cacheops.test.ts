@@ -6,7 +6,8 @@ import { LONG } from './deploy.js';
 import { fixture, NO_EVICTION, PYTHON, Rolling, SHAPES } from './rolling.js';
 
 // It cannot be imported without Django's settings.
-const HAS_CACHEOPS = spawnSync(PYTHON, ['-c', 'import pkgutil; assert pkgutil.find_loader("cacheops")']).status === 0;
+const HAS_CACHEOPS =
+  spawnSync(PYTHON, ['-c', 'import importlib.util; assert importlib.util.find_spec("cacheops")']).status === 0;
 
 it.skipIf(!HAS_CACHEOPS).each(SHAPES)('no cached query is old: $count nodes, $replicas copies', LONG, async (shape) => {
   const rolling = await Rolling.start(shape, NO_EVICTION);

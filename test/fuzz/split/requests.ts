@@ -2,14 +2,15 @@
 import type { Random } from '../../support/random.js';
 import type { Word } from '../../support/raw-client.js';
 
-type Words = Word[];
+export type Words = Word[];
 
-const SLOTS = 12;
+export const SLOTS = 12;
 const KINDS = ['string', 'count', 'list', 'hash', 'set', 'zset', 'geo', 'hll', 'stream', 'json'] as const;
+export type Kind = (typeof KINDS)[number];
 export const KEYS = KINDS.flatMap((kind) => Array.from({ length: SLOTS }, (_, i) => `${kind}:{${i}}`));
 
 /** Calls the commands in its arguments, each of which follows its number of words. */
-const CALL_ALL = (call: string) => `local out, at = {}, 1
+export const CALL_ALL = (call: string) => `local out, at = {}, 1
 while at <= #ARGV do
   local words = tonumber(ARGV[at])
   out[#out + 1] = redis.${call}(unpack(ARGV, at + 1, at + words))
@@ -88,17 +89,13 @@ export class Requests {
   }
 
   /** Now and then it has another type than the command wants. */
-  #key(kind: (typeof KINDS)[number]): string {
+  #key(kind: Kind): string {
     return `${this.#random.chance(0.02) ? this.#random.pick(KINDS) : kind}:{${this.#slot ?? this.#random.below(SLOTS)}}`;
   }
 
   #filled(templates: readonly string[]): Words {
     const fill = (word: string): Word =>
-      word[0] === '@'
-        ? this.#key(word.slice(1) as (typeof KINDS)[number])
-        : word === '#'
-          ? this.#random.below(4)
-          : word;
+      word[0] === '@' ? this.#key(word.slice(1) as Kind) : word === '#' ? this.#random.below(4) : word;
     return this.#random.pick(templates).split(' ').map(fill);
   }
 
