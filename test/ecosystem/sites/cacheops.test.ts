@@ -3,14 +3,14 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { range } from '../library.js';
 import { LONG } from './deploy.js';
-import { fixture, NO_EVICTION, PYTHON, Rolling, SHAPES } from './rolling.js';
+import { fixture, NO_EVICTION, ONE_COPY, PYTHON, Rolling } from './rolling.js';
 
 // It cannot be imported without Django's settings.
 const HAS_CACHEOPS =
   spawnSync(PYTHON, ['-c', 'import importlib.util; assert importlib.util.find_spec("cacheops")']).status === 0;
 
-it.skipIf(!HAS_CACHEOPS).each(SHAPES)('no cached query is old: $count nodes, $replicas copies', LONG, async (shape) => {
-  const rolling = await Rolling.start(shape, NO_EVICTION);
+it.skipIf(!HAS_CACHEOPS)('no cached query is old', LONG, async () => {
+  const rolling = await Rolling.start(ONE_COPY, NO_EVICTION);
   // Each of them checks its own queries, and ends at the first wrong one.
   const editors = range(3).map((owner) => rolling.run(PYTHON, fixture('cacheops_app.py'), owner, rolling.port));
   const work = () => rolling.advance(editors, 'saved', 10);

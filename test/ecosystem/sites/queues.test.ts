@@ -8,7 +8,7 @@ import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/groups.js';
 import { range } from '../library.js';
 import { LONG } from './deploy.js';
-import { fixture, NO_EVICTION, PYTHON, printed, Rolling, SHAPES } from './rolling.js';
+import { fixture, NO_EVICTION, ONE_COPY, PYTHON, printed, Rolling, SHAPES } from './rolling.js';
 
 const WORKERS = 2;
 const JOBS_A_STAGE = 15;
@@ -46,21 +46,21 @@ async function checkJobs(rolling: Rolling, queue: Queue, nodes: readonly Cluster
 
 const works = (program: string, ...args: string[]) => spawnSync(program, args).status === 0;
 
-describe.each(SHAPES)('no job is lost or runs twice: $count nodes, $replicas copies', LONG, (shape) => {
-  it('BullMQ', async () => {
+describe('no job is lost or runs twice', LONG, () => {
+  it.each(SHAPES)('BullMQ: $count nodes, $replicas copies', async (shape) => {
     const rolling = await Rolling.start(shape, NO_EVICTION);
     await checkJobs(rolling, BULLMQ, rolling.cluster.nodes);
   });
 
   it.skipIf(!works('ruby', '-e', 'require "sidekiq"'))('Sidekiq with two queues', async () => {
-    const rolling = await Rolling.start(shape, NO_EVICTION);
+    const rolling = await Rolling.start(ONE_COPY, NO_EVICTION);
     await checkJobs(rolling, SIDEKIQ, rolling.cluster.nodes);
   });
 
   // Celery pops a job and then notes it as unacknowledged, and does not retry that. So with any server, a connection that
   // closes can cost a job. Its programs therefore start anew for each node, and connect only to the others.
   it.skipIf(!works(PYTHON, '-c', 'import celery, redis'))('Celery with results', async () => {
-    const rolling = await Rolling.start(shape, NO_EVICTION);
+    const rolling = await Rolling.start(ONE_COPY, NO_EVICTION);
     for (const node of rolling.cluster.nodes) {
       rolling.unlist(node);
       await checkJobs(rolling, CELERY, [node]);

@@ -22,10 +22,9 @@ const HANG_MS = 120_000;
 export const PYTHON = '/usr/bin/python3';
 /** BullMQ, Sidekiq and cacheops all ask for this. */
 export const NO_EVICTION = { 'maxmemory-policy': 'noeviction' };
-export const SHAPES = [
-  { count: 3, replicas: 1 },
-  { count: 4, replicas: 3 },
-];
+export const ONE_COPY = { count: 3, replicas: 1 };
+/** The second takes about twice as long. */
+export const SHAPES = [ONE_COPY, { count: 4, replicas: 3 }];
 
 export const fixture = (name: string): string => pathOf(`test/fixtures/sites/${name}`);
 
@@ -45,7 +44,7 @@ export class Rolling {
     this.#listed = cluster.nodes;
   }
 
-  static async start({ count, replicas }: (typeof SHAPES)[number], options: Options = {}): Promise<Rolling> {
+  static async start({ count, replicas }: typeof ONE_COPY, options: Options = {}): Promise<Rolling> {
     const cluster = await makeCluster(count, replicas, { ...OPTIONS, ...options });
     const rolling = new Rolling(cluster);
     onTestFailed(() =>

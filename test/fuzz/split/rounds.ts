@@ -115,7 +115,7 @@ export class Rounds {
 
   /**
    * Clients wait for the same keys, most of them without a timeout, and others push one element for each. So if an
-   * element is lost or a client is not woken, the round does not end.
+   * element is lost or a client is never served, the round does not end.
    */
   pops(): Round {
     const random = this.#random;
