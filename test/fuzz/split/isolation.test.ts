@@ -59,8 +59,7 @@ describe.each([
   it('transactions, scripts, watches and scans are serializable', async () => {
     const nodes = await start();
     const first = nodes[0] as ClusterNode;
-    // A follower answers an MGET of its own group's keys without regard to locks.
-    const forms = [...ISOLATED, 'scanning', 'watched', ...(replicas === 1 ? (['mget', 'mget'] as const) : [])] as const;
+    const forms = [...ISOLATED, 'scanning', 'watched', 'mget', 'mget'] as const;
     const clients = new SplitClients(() => nodes, { seed: SEED, prefix: '', clients: 12, keys: 10, forms });
     await amidChanges(nodes, clients.keys, async (hasMoved) => {
       while (clients.history.length < sized(6000) || !hasMoved()) await sleep(50);
