@@ -1,6 +1,6 @@
 /**
- * `npm run sites`: installs PHP, Laravel's queue, Java and clients of Redis from Debian, for test/ecosystem/sites. MediaWiki's packages are
- * only unpacked, because they depend on a web server, which Debian would start.
+ * `npm run sites`: installs PHP, Java, job queues, caches and clients of Redis from Debian, for test/ecosystem/sites. MediaWiki's
+ * packages are only unpacked, because they depend on a web server, which Debian would start.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
@@ -11,6 +11,7 @@ const PACKAGES = [
   ...['php-cli', 'php-intl', 'php-mbstring', 'php-redis', 'php-sqlite3', 'php-xml'],
   ...['php-illuminate-queue', 'php-illuminate-redis'],
   ...['python3-django-redis', 'python3-redis', 'ruby-redis', 'default-jdk-headless'],
+  ...['python3-celery', 'python3-django-cacheops', 'ruby-sidekiq'],
 ];
 
 const run = (program, args, cwd) => execFileSync(program, args, { cwd, stdio: ['ignore', 'inherit', 'inherit'] });
