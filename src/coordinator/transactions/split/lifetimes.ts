@@ -5,7 +5,7 @@
  * A key's expiry is *postponed* when it is near. Each later step on the key is a transaction that first restores the true
  * time, or the next millisecond if that has passed. The unit's end does the same.
  */
-import { latin1 } from '../../../config/commands/ascii.js';
+import { toLatin1 } from '../../../base/system/bytes.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { askAll, type Channel, type Dialect } from '../../partition/locks/channel.js';
 import {
@@ -33,6 +33,8 @@ export interface Step {
   readonly keys: readonly Uint8Array[];
   /** Whether a later step may use this key. */
   readonly isReused: (key: Uint8Array) => boolean;
+  /** It gives no key an expiry. */
+  readonly setsNoExpiry?: boolean;
 }
 
 export interface PlacedStep extends Step {
@@ -63,7 +65,7 @@ interface Plan {
   readonly read: (replies: readonly Received[]) => Received;
 }
 
-const nameOf = (database: number, key: Uint8Array): string => `${database} ${latin1(key)}`;
+const nameOf = (database: number, key: Uint8Array): string => `${database} ${toLatin1(key)}`;
 
 export const requestsOf = ({ commands, isTransaction }: Step): readonly Words[] =>
   isTransaction ? transaction(commands) : commands;
@@ -102,9 +104,11 @@ export class Lifetimes {
    * Whether a step on this key becomes a transaction that also handles its expiry. After a write, the key could otherwise
    * expire before the unit has asked.
    */
-  wraps(database: number, key: Uint8Array, isReused: Step['isReused'], writes: boolean): boolean {
+  wraps(database: number, key: Uint8Array, step: Pick<Step, 'isReused' | 'setsNoExpiry'>, writes: boolean): boolean {
     const lifetime = this.#find(database, key);
-    return lifetime?.expiresAt !== undefined || (writes && (lifetime !== undefined || isReused(key)));
+    if (lifetime === undefined) return writes && step.isReused(key);
+    const staysForGood = lifetime.safeUntil === Number.POSITIVE_INFINITY && step.setsNoExpiry === true;
+    return lifetime.expiresAt !== undefined || (writes && !staysForGood);
   }
 
   #find(database: number, key: Uint8Array): Lifetime | undefined {
@@ -132,7 +136,7 @@ export class Lifetimes {
     const { channel } = step;
     const known = (key: Uint8Array): Lifetime | undefined => this.#find(dialect.database, key);
     const keys = step.keys.filter((key) => step.isReused(key) || known(key) !== undefined);
-    if (keys.some((key) => this.wraps(dialect.database, key, step.isReused, writes)))
+    if (keys.some((key) => this.wraps(dialect.database, key, step, writes)))
       return this.#planRestored(step, keys, dialect);
     const sentAt = this.#clocks.elapsed();
     const unknown = keys.filter((key) => known(key) === undefined);
@@ -151,7 +155,7 @@ export class Lifetimes {
   #planRestored(step: Omit<PlacedStep, 'keys' | 'isReused'>, keys: readonly Uint8Array[], dialect: Dialect): Plan {
     const { channel, commands } = step;
     const sentAt = this.#clocks.elapsed();
-    const distinct = [...new Map(keys.map((key) => [latin1(key), key])).values()];
+    const distinct = [...new Map(keys.map((key) => [toLatin1(key), key])).values()];
     const before = distinct.flatMap((key) => {
       const lifetime = this.#find(dialect.database, key);
       return lifetime === undefined ? [] : restoring(lifetime);
@@ -176,7 +180,7 @@ export class Lifetimes {
     const noted = new Set<string>();
     for (const [i, key] of keys.entries()) {
       // A request may name a key twice, whose second time is the postponed one.
-      if (noted.size === noted.add(latin1(key)).size) continue;
+      if (noted.size === noted.add(toLatin1(key)).size) continue;
       const expiresAt = integerOf(replies[2 * i] as Received) ?? NO_EXPIRY;
       const safeUntil = sentAt + POSTPONED_MS;
       if (expiresAt < 0) this.#note({ key, ...place, safeUntil: Number.POSITIVE_INFINITY });

@@ -48,6 +48,9 @@ type IsReused = Step['isReused'];
 /** A group refuses a flush between the two last steps of a move. */
 const RETRY_MS = 10;
 
+/** No command of these groups gives a key an expiry. */
+const WITHOUT_EXPIRY: readonly Command['group'][] = ['hash', 'list', 'set', 'sorted-set', 'stream'];
+
 export const NEVER: IsReused = () => false;
 export const ALWAYS: IsReused = () => true;
 
@@ -177,7 +180,9 @@ export class SplitUnit {
     // These leave no expiry to keep.
     const reuses = command.keys[0]?.access === 'RM' || command.name === 'mset' ? NEVER : isReused;
     if (locks.length === 1) {
-      const step = { commands: [request], isTransaction: false, keys: keysOf(command, args), isReused: reuses };
+      const keys = keysOf(command, args);
+      const setsNoExpiry = WITHOUT_EXPIRY.includes(command.group);
+      const step = { commands: [request], isTransaction: false, keys, isReused: reuses, setsNoExpiry };
       const place: Place = (channelOf) => [{ ...step, channel: channelOf(locks[0] as LockId) }];
       return (await this.#send(locks, place, dialect, mayWrite(command)))[0] as Received;
     }
@@ -247,7 +252,7 @@ export class SplitUnit {
       // A transaction must stay within one slot.
       const placeOf = (key: Uint8Array): LockId | Channel => {
         const lock = lockOfKey(database, key);
-        return this.#lifetimes.wraps(database, key, isReused, mayWrite(command)) ? lock : channelOf(lock);
+        return this.#lifetimes.wraps(database, key, { isReused }, mayWrite(command)) ? lock : channelOf(lock);
       };
       const divided = await slices.run(divide(command, args, placeOf));
       shares = divided;

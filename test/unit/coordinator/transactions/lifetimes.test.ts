@@ -19,7 +19,8 @@ function make(mayPostpone = true) {
   const send = async (name: string, ...replies: string[]) => {
     Object.assign(state, { sent: [], replies });
     const step = { channel, commands: [[name, [KEY]]], isTransaction: false, keys: [KEY], isReused: () => true };
-    return String(await lifetimes.send([step as never], DIALECT, name === 'incr')).trim();
+    const sent = { ...step, setsNoExpiry: name === 'lpop' };
+    return String(await lifetimes.send([sent as never], DIALECT, name !== 'get')).trim();
   };
   return { state, lifetimes, send };
 }
@@ -45,6 +46,17 @@ it('leaves a distant expiry alone, however long a step takes', async () => {
   expect([lifetimes.hasNear, await send('get', ':1'), state.sent]).toEqual([false, ':1', ['get key']]);
   state.now = 59_500;
   expect(lifetimes.hasNear).toBe(true);
+});
+
+it('sends a write alone only if the key has no expiry, and cannot get one', async () => {
+  const [lasting, expiring] = [make(), make()];
+  await lasting.send('get', ':-1', ':1');
+  await expiring.send('get', ':60000', ':1');
+  await lasting.send('lpop', ':1');
+  await expiring.send('lpop', `*3 :1 :${WALL_MS + 60_000} :0`);
+  expect([lasting.state.sent, expiring.state.sent]).toEqual([['lpop key'], [expect.stringMatching(/^multi/)]]);
+  await lasting.send('incr', '*3 :1 :-1 :0');
+  expect(lasting.state.sent).toEqual([expect.stringMatching(/^multi/)]);
 });
 
 it('refuses a key that has expired before it could be kept', async () => {
