@@ -17,7 +17,7 @@ import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer } from './lo
 /** How long a unit with locks first waits for further ones. It doubles with each attempt, up to a period. */
 const PATIENCE_MS = 15;
 /** The pause before a group is asked again whose leader or slots are changing. */
-const RETRY_MS = 10;
+const [RETRY_MS, RETRY_MAX_MS] = [10, 100];
 /** Holders take turns, so a unit without locks waits for them this many times as long as for a group. */
 const QUEUE_TIMEOUTS = 6;
 /** A group counts as down when its channel has failed this often. */
@@ -80,6 +80,7 @@ export class LockClient<Channel extends LockChannel> {
   waitLimitMs = Number.POSITIVE_INFINITY;
   #deadline: number | undefined;
   #attempts = 0;
+  #wasDisplaced = false;
   #failures = 0;
   #steps = 0;
   #isInStep = false;
@@ -176,8 +177,8 @@ export class LockClient<Channel extends LockChannel> {
 
   #call(open: Open<Channel>, locks: readonly LockId[], waitMs: number): Promise<LockOutcome> {
     open.sentAt = this.#ports.now();
-    // A unit that has waited for long has lost its place in a queue, and gets one at the front.
-    const isUrgent = this.hasEffects || open.sentAt > (this.#deadline as number);
+    // A unit that has lost its place in a queue gets one at the front. One that needs all slots loses it by every move.
+    const isUrgent = this.hasEffects || this.#wasDisplaced || open.sentAt > (this.#deadline as number);
     return open.channel.lock({ locks, isShared: this.#isShared, isUrgent, waitMs });
   }
 
@@ -200,14 +201,14 @@ export class LockClient<Channel extends LockChannel> {
   }
 
   async #acquireEarly(): Promise<LockOutcome> {
-    const { now, periodMs, timeoutMs } = this.#ports;
+    const { now, timeoutMs } = this.#ports;
     for (;;) {
       // Mostly nobody else wants the locks, and one round trip gets them all.
-      const missing = this.#missing();
-      const isFirst = this.#attempts === 0 && this.#open.size === 0 && missing.length > 1;
-      const outcome = await (isFirst ? this.#takeAtOnce(missing, 0) : this.#takeInOrder(missing));
+      const missing = this.#attempts === 0 && this.#open.size === 0 ? this.#missing() : [];
+      const outcome = await (missing.length > 1 ? this.#takeAtOnce(missing, 0) : this.#takeInOrder());
       if (outcome === 'granted') return outcome;
       this.#attempts++;
+      this.#wasDisplaced ||= outcome === 'elsewhere';
       const isDown = outcome instanceof Failure && ++this.#failures >= FAILURES_MAX;
       const limitMs = outcome === 'busy' ? Math.min(QUEUE_TIMEOUTS * timeoutMs, this.waitLimitMs) : timeoutMs;
       if (isDown || now() > (this.#deadline as number) - timeoutMs + limitMs) return outcome;
@@ -215,7 +216,7 @@ export class LockClient<Channel extends LockChannel> {
       const hasRead = this.#steps !== 0;
       if (hasRead) await this.#ports.beforeRelease();
       this.release();
-      if (outcome !== 'busy') await this.#sleep(Math.min(RETRY_MS * this.#attempts, periodMs / 2));
+      if (outcome !== 'busy') await this.#sleep(Math.min(RETRY_MS * this.#attempts, RETRY_MAX_MS));
       if (hasRead) return START_OVER;
     }
   }
@@ -258,10 +259,12 @@ export class LockClient<Channel extends LockChannel> {
   }
 
   /** A unit without locks keeps nobody waiting, so it stays in the queue for long. */
-  async #takeInOrder(missing: Missing): Promise<LockOutcome> {
+  async #takeInOrder(): Promise<LockOutcome> {
     const { timeoutMs, periodMs } = this.#ports;
     const patienceMs = Math.min(PATIENCE_MS * 2 ** this.#attempts, periodMs);
-    for (const [group, locks] of missing) {
+    // Slots may move during each wait.
+    for (let [next] = this.#missing(); next !== undefined; [next] = this.#missing()) {
+      const [group, locks] = next;
       const waitMs = Math.min(this.#held.size === 0 ? timeoutMs : patienceMs, this.waitLimitMs);
       const outcome = await this.#take(group, locks, waitMs);
       if (outcome !== 'granted' && outcome !== 'skipped') return outcome;

@@ -9,7 +9,7 @@ export interface LockCall {
   /** Without any, the call asks whether the connection still has its locks, and renews them. */
   readonly locks: readonly LockId[];
   readonly isShared: boolean;
-  /** The holder cannot start over, or has waited for long. */
+  /** The holder cannot start over, or has lost its place in a queue. */
   readonly isUrgent: boolean;
   readonly waitMs: number;
   /** The name of the holder's node. */
