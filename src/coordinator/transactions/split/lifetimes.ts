@@ -83,6 +83,13 @@ const restoring = ({ key, expiresAt }: Lifetime): Words[] =>
         ['pexpireat', [key, expiresAt, 'gt']],
       ];
 
+/** The error that a command would have got alone, from the replies to its queueing and to the EXEC that has failed. */
+function refusalOf(queued: Received, executed: Received): Received {
+  if (executed instanceof Failure) return executed;
+  if (errorOf(queued) !== undefined) return queued;
+  return [Buffer.from(`-${errorOf(executed)?.replace(/^EXECABORT [^:]*: /, '')}\r\n`, 'latin1')];
+}
+
 export class Lifetimes {
   readonly #clocks: Clocks;
   /** A unit with shared locks must not write, and starts over instead. */
@@ -160,14 +167,17 @@ export class Lifetimes {
       const lifetime = this.#find(dialect.database, key);
       return lifetime === undefined ? [] : restoring(lifetime);
     });
-    const read = ([reply]: readonly Received[]): Received => {
-      if (errorOf(reply as Received) !== undefined) return reply as Received;
+    const read = ([queued, reply]: readonly Received[]): Received => {
+      if (errorOf(reply as Received) !== undefined)
+        return step.isTransaction ? (reply as Received) : refusalOf(queued as Received, reply as Received);
       const elements = elementsOf(reply as Buffer[]).slice(before.length);
       const own = elements.splice(0, commands.length).flat();
       this.#notePostponed(distinct, elements, { channel, dialect, sentAt });
       return step.isTransaction ? [Buffer.from(`*${commands.length}\r\n`), ...own] : own;
     };
-    return { channel, lists: [transaction([...before, ...commands, ...distinct.flatMap(postponing)])], read };
+    const all = transaction([...before, ...commands, ...distinct.flatMap(postponing)]);
+    const end = 1 + before.length + commands.length;
+    return { channel, lists: [all.slice(0, end), all.slice(end)], read };
   }
 
   /** `replies` are those of `postponing` for each key. */

@@ -11,8 +11,11 @@ function make(mayPostpone = true) {
   const channel = {
     ask: async (lists) =>
       lists.map((list) => {
-        state.sent.push(list.map((words) => words.flat().join(' ')).join('; '));
-        return [Buffer.from(`${state.replies.shift()}\r\n`.replaceAll(' ', '\r\n'))];
+        const isOpen = /^multi.*(?<!exec)$/.test(state.sent.at(-1) ?? '');
+        const text = list.map((words) => words.flat().join(' ')).join('; ');
+        state.sent.push(isOpen ? `${state.sent.pop()}; ${text}` : text);
+        const reply = /^multi.*(?<!exec)$/.test(text) ? '+QUEUED' : state.replies.shift();
+        return [Buffer.from(`${reply}\r\n`.replaceAll(' ', '\r\n'))];
       }),
   };
   const lifetimes = new Lifetimes({ elapsed: () => state.now, wall: () => WALL_MS + state.now }, mayPostpone);
