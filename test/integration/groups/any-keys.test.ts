@@ -70,6 +70,16 @@ it('keeps the source if the destination has no room', async () => {
   await waitFor(async () => String(await client.call('INCR', `${FAR}:count`)).startsWith('-OOM'));
   for (const name of ['RENAME', 'RPOPLPUSH']) expect(await client.call(name, NEAR, FAR)).toMatch(/^-OOM/);
   expect(await client.call('LRANGE', NEAR, 0, -1)).toEqual(['job']);
+  const script = (first: string) => `local job = redis.call(${first}) redis.call('RPUSH', KEYS[2], job) return job`;
+  expect(await client.call('EVAL', script("'LINDEX', KEYS[1], 0"), 2, NEAR, FAR)).toMatch(/^-OOM/);
+  const caught = script("'LPOP', KEYS[1]").replace("call('RPUSH", "pcall('RPUSH");
+  expect(await client.call('EVAL', caught, 2, NEAR, FAR)).toMatch(/^-UNKNOWNOUTCOME .*used memory/);
+});
+
+it("gives a script's call the reason why its group refuses it", async () => {
+  const script = "redis.call('DEL', KEYS[1]) return redis.pcall('MOVE', KEYS[2], 1).err";
+  const refusal = await pipe(await open(), ['MOVE', FAR, 1]);
+  expect(`-${await pipe(await open(), ['EVAL', script, 2, NEAR, FAR])}`).toBe(refusal);
 });
 
 it("checks the user's rules for the command, and not for its steps", async () => {

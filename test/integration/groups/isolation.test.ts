@@ -62,7 +62,7 @@ async function relayTo(node: ClusterNode): Promise<RawClient> {
 
 function lock(client: RawClient, keys: readonly string[], { isShared = false, waitMs = 60_000 } = {}) {
   const locks = keys.map((key) => lockOfKey(0, key));
-  const words = encodeCall({ node: 'test', isShared, isUrgent: false, waitMs, locks });
+  const words = encodeCall({ node: 'test', isShared, urgency: 0, waitMs, locks });
   return client.call('GROUP', 'LOCK', ...(words as Word[]));
 }
 
@@ -202,6 +202,19 @@ it("lets no batch wait for good for a slot that only another client's batch need
   expect(await batches[2]).toBe('OK');
 });
 
+it('takes no element for a client that has left while its pop waited for the locks', async () => {
+  const [holder, client, list] = [await holding(KEY), await far.open(), `${KEY}:list`];
+  await client.call('CLIENT', 'SETNAME', 'leaving');
+  client.send(request('BLPOP', FAR, list, 0));
+  await expectWaiting(holder, []);
+  client.close();
+  await expectWaiting(holder, []);
+  await holder.call('RPUSH', list, 'job');
+  unlock(holder);
+  await waitFor(async () => !String(await ask(far, 'CLIENT', 'LIST')).includes('name=leaving'));
+  expect(await pipe(far, ['LMPOP', 2, FAR, list, 'LEFT'])).toEqual([list, ['job']]);
+});
+
 it('lets readers share a slot, until a write waits for it', async () => {
   const holder = await holding(KEY, { isShared: true });
   expect(await pipe(far, ...transaction(['GET', KEY], ['GET', FAR]))).toEqual([null, null]);
@@ -280,7 +293,7 @@ it('grants a lock whose request begins while an earlier reply is delivered', asy
   const words = encodeCall({
     node: 'test',
     isShared: false,
-    isUrgent: false,
+    urgency: 0,
     waitMs: 60_000,
     locks: [lockOfKey(0, KEY)],
   });
@@ -397,7 +410,7 @@ it('lets a script that it has trusted take turns, once that has needed a key aft
   const words = encodeCall({
     node: 'test',
     isShared: false,
-    isUrgent: false,
+    urgency: 0,
     waitMs: 60_000,
     locks: [ESCALATION_LOCK],
   });

@@ -12,7 +12,7 @@ import { assert, debugAssert } from '../../../base/assert.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { GroupId } from '../protocol/map.js';
 import { ESCALATION_LOCK, type LockId } from './lock-id.js';
-import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer } from './lock-protocol.js';
+import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer, URGENCY } from './lock-protocol.js';
 
 /** How long a unit with locks first waits for further ones. It doubles with each attempt, up to a period. */
 const PATIENCE_MS = 15;
@@ -177,9 +177,10 @@ export class LockClient<Channel extends LockChannel> {
 
   #call(open: Open<Channel>, locks: readonly LockId[], waitMs: number): Promise<LockOutcome> {
     open.sentAt = this.#ports.now();
-    // A unit that has lost its place in a queue gets one at the front. One that needs all slots loses it by every move.
-    const isUrgent = this.hasEffects || this.#wasDisplaced || open.sentAt > (this.#deadline as number);
-    return open.channel.lock({ locks, isShared: this.#isShared, isUrgent, waitMs });
+    // A unit loses its place in a queue by waiting for long, and by any move of one of its slots.
+    const isDisplaced = this.#wasDisplaced || open.sentAt > (this.#deadline as number);
+    const urgency = URGENCY[this.hasEffects ? 'hasWritten' : isDisplaced ? 'displaced' : 'none'];
+    return open.channel.lock({ locks, isShared: this.#isShared, urgency, waitMs });
   }
 
   /** Renews the locks unless a step is stuck, for which other clients must not wait. */

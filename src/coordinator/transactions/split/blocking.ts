@@ -11,6 +11,7 @@ import { eachKey, isWord, spanOf } from '../../../config/commands/find-keys.js';
 import type { KeySpec } from '../../../config/commands/key-spec.js';
 import type { Command } from '../../../config/commands/table.js';
 import { Failure, Raw } from '../../../rings/messages/value.js';
+import { LOCKED } from '../../partition/locks/lock-client.js';
 import { answerOf, isNull, type Received } from '../../partition/routing/call.js';
 import { named } from '../session/private-shard.js';
 import { beginAlone, type Context, onlyReply, underLocks } from './command.js';
@@ -22,6 +23,8 @@ import { dialectOf } from './unit.js';
 
 const XREVRANGE = named('xrevrange');
 const LAST_ENTRY = ['+', '-', 'count', '1'].map((word) => Buffer.from(word));
+/** A client that closes its end right after its request, as netcat does, is taken to read for this long. */
+const HALF_CLOSED_MS = 100;
 /** The answer of an attempt that has found nothing. */
 const NOTHING = new Failure('ERR nothing was found');
 
@@ -70,7 +73,9 @@ class BlockedCall {
 
   async run(): Promise<Answer> {
     const { server, client, connection, command, args } = this.#context;
-    const first = await this.#attempt();
+    // The wait for the locks may outlast the client.
+    connection.watch(true);
+    const first = await this.#attempt().finally(() => connection.watch(false));
     if (first !== NOTHING) return first;
     const timeoutMs = timeoutOf(command, args);
     if (timeoutMs === undefined || !client.mayBlock) return answerOf(this.#empty);
@@ -136,13 +141,17 @@ class BlockedCall {
   }
 
   #attempt(): Promise<Answer> {
-    const { client, command } = this.#context;
+    const { server, client, connection, command } = this.#context;
     const dialect = dialectOf(this.#context);
+    const since = server.elapsed();
     return underLocks(this.#context, async (unit) => {
       const locked = await unit.send([], dialect, false);
       if (locked instanceof Failure) return locked;
       // An element must not be taken for a client that has gone while it waited for the locks.
       if (client.isGone) return NO_REPLY;
+      if (this.#end !== undefined) return NOTHING;
+      const hasHungUp = connection.ended && connection.socket.inProcess !== true;
+      if (hasHungUp && server.elapsed() - since > HALF_CLOSED_MS) return LOCKED;
       const reply = onlyReply(await unit.call(command, this.#args, dialect));
       if (!isNull(reply)) return answerOf(reply);
       this.#empty = reply;

@@ -11,9 +11,9 @@ beforeEach(() => {
   events = [];
 });
 
-function request(name: string, locks: number[], { isShared = false, isUrgent = false } = {}): Holder {
+function request(name: string, locks: number[], { isShared = false, urgency = 0 } = {}): Holder {
   const holder = { isShared, locks: [] };
-  table.request({ holder, locks, isUrgent, grant: () => events.push(name) });
+  table.request({ holder, locks, urgency, grant: () => events.push(name) });
   return holder;
 }
 
@@ -43,13 +43,21 @@ it('lets only an urgent holder pass a waiter for all slots, and only while that 
   const first = request('first', [1]);
   const end = wait('flush');
   request('new', [2]);
-  const urgent = request('urgent', [3], { isUrgent: true });
+  const urgent = request('urgent', [3], { urgency: 1 });
   table.release(first);
   table.release(urgent);
-  request('urgent too', [4], { isUrgent: true });
+  request('urgent too', [4], { urgency: 1 });
   expect(events).toEqual(['first', 'urgent', 'flush']);
   end();
   expect(events.slice(3)).toEqual(['urgent too', 'new']);
+});
+
+it('lets a holder that has written pass those that have only lost their places', () => {
+  const first = request('first', [1]);
+  request('displaced', [1], { urgency: 1 });
+  request('has written', [1], { urgency: 2 });
+  table.release(first);
+  expect(events).toEqual(['first', 'has written']);
 });
 
 it('queues a reader behind a writer that waits for other readers', () => {
