@@ -35,6 +35,7 @@ async function setUp(dispatch: 'direct' | 'ring') {
     arrivalOf: (connection) => connection?.lastRead ?? 0,
     admit: () => 0,
     release: () => {},
+    missesLocks: () => false,
     ...{ post: unused, fail: unused, refused: unused, waitForRoom: unused, failInternal: unused },
     engine,
     ports,
