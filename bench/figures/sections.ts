@@ -218,6 +218,7 @@ it, synced if they are on disk ([method](methods.md#a-cache-on-three-nodes)).`,
         ...OVERLAP.roundTripsMs.map((ms) => valueCell(overlap ?? run, `${OVERLAP.id}/${id}/${ms}`)),
       ]),
     ),
+    ...(overlap?.caveats ?? []),
     tableOf(
       ['one copy: a split script over two groups', 'with its locks'],
       SPLIT_ROWS.filter(({ unit }) => unit !== 'us').map(({ id, label }) => [
