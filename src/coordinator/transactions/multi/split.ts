@@ -189,6 +189,7 @@ export class SplitTransaction<Parts extends TransactionParts> {
 
   *#attempt(): Work<Answer> {
     const commands = this.#commands;
+    this.#mayHaveWritten = false;
     const stop = this.#watcher && (yield* settled(this.#checkWatches(this.#watcher)));
     if (stop !== undefined) return stop;
     this.#reply = [Buffer.from(`*${commands.length}\r\n`)];
@@ -228,7 +229,8 @@ export class SplitTransaction<Parts extends TransactionParts> {
   }
 
   #failure(error: Failure): Failure {
-    return this.#mayHaveWritten ? failedPartWay('transaction', error.text) : error;
+    // A command such as COPY may have had nothing to write, so the unit can still start over.
+    return this.#mayHaveWritten && error !== START_OVER ? failedPartWay('transaction', error.text) : error;
   }
 
   /** Returns the error that has stopped it, if any. */
