@@ -62,7 +62,7 @@ async function relayTo(node: ClusterNode): Promise<RawClient> {
 
 function lock(client: RawClient, keys: readonly string[], { isShared = false, waitMs = 60_000 } = {}) {
   const locks = keys.map((key) => lockOfKey(0, key));
-  const words = encodeCall({ node: 'test', isShared, urgency: 0, waitMs, locks });
+  const words = encodeCall({ node: 'test', isShared, hasWritten: false, ageMs: 0, waitMs, locks });
   return client.call('GROUP', 'LOCK', ...(words as Word[]));
 }
 
@@ -293,7 +293,8 @@ it('grants a lock whose request begins while an earlier reply is delivered', asy
   const words = encodeCall({
     node: 'test',
     isShared: false,
-    urgency: 0,
+    hasWritten: false,
+    ageMs: 0,
     waitMs: 60_000,
     locks: [lockOfKey(0, KEY)],
   });
@@ -410,7 +411,8 @@ it('lets a script that it has trusted take turns, once that has needed a key aft
   const words = encodeCall({
     node: 'test',
     isShared: false,
-    urgency: 0,
+    hasWritten: false,
+    ageMs: 0,
     waitMs: 60_000,
     locks: [ESCALATION_LOCK],
   });

@@ -115,6 +115,7 @@ export class Member {
     });
     this.server = new LockServer({
       periodMs: () => PERIOD_MS,
+      now: () => group.world.timeline.now,
       setTimer: machine.setTimer,
       mark: () => {},
       isHere: (lock) => this.serves(lock === ESCALATION_LOCK ? 0 : lock),

@@ -39,7 +39,7 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
   subcommand('join', 3, 'request', 'Between nodes: asks for a place in the cluster.', ADMIN),
   subcommand('link', -3, 'cluster [setting...]', 'Between nodes: marks this connection as a link.', ADMIN),
   subcommand('load', 5, 'token:integer chunk AHEAD', 'Between nodes: stores keys of a move.'),
-  subcommand('lock', 7, 'node shared:integer urgent:integer milliseconds:integer locks', 'Between nodes: locks slots for a split transaction or script.'),
+  subcommand('lock', 7, 'node shared:integer priority:integer milliseconds:integer locks', 'Between nodes: locks slots for a split transaction or script.'),
   subcommand('meet', 3, 'address', 'Makes this empty cluster a group of the partitioned cluster at host:port.'),
   subcommand('move', -4, 'target bin:integer...', "Starts to move bins from this leader's group to another."),
   subcommand('origin', 3, 'origin', 'Between nodes: compares the ages of their clusters.', ADMIN),

@@ -12,7 +12,7 @@ import { assert, debugAssert } from '../../../base/assert.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { GroupId } from '../protocol/map.js';
 import { ESCALATION_LOCK, type LockId } from './lock-id.js';
-import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer, URGENCY } from './lock-protocol.js';
+import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer } from './lock-protocol.js';
 
 /** How long a unit with locks first waits for further ones. It doubles with each attempt, up to a period. */
 const PATIENCE_MS = 15;
@@ -78,9 +78,9 @@ export class LockClient<Channel extends LockChannel> {
   hasLockedLate = false;
   /** For a unit that has something better to do than to wait for other holders. */
   waitLimitMs = Number.POSITIVE_INFINITY;
-  #deadline: number | undefined;
+  /** When it first needed a lock. */
+  #beganAt: number | undefined;
   #attempts = 0;
-  #wasDisplaced = false;
   #failures = 0;
   #steps = 0;
   #isInStep = false;
@@ -131,7 +131,7 @@ export class LockClient<Channel extends LockChannel> {
 
   /** START_OVER if the unit may still do that, and otherwise `error`. */
   interrupt(error: Failure): Failure {
-    return this.hasEffects || this.#ports.now() > (this.#deadline as number) ? error : START_OVER;
+    return this.hasEffects || this.#ageMs > this.#ports.timeoutMs ? error : START_OVER;
   }
 
   /** Call after the last step. Rejects like `step` unless there was a moment at which the unit had all its locks. */
@@ -161,6 +161,10 @@ export class LockClient<Channel extends LockChannel> {
     }
   }
 
+  get #ageMs(): number {
+    return this.#beganAt === undefined ? 0 : this.#ports.now() - this.#beganAt;
+  }
+
   get #mayHaveExpired(): boolean {
     const since = this.#ports.now() - (IDLE_PERIODS - 1) * this.#ports.periodMs;
     for (const { channel, sentAt, hasLocks } of this.#open.values())
@@ -177,10 +181,13 @@ export class LockClient<Channel extends LockChannel> {
 
   #call(open: Open<Channel>, locks: readonly LockId[], waitMs: number): Promise<LockOutcome> {
     open.sentAt = this.#ports.now();
-    // A unit loses its place in a queue by waiting for long, and by any move of one of its slots.
-    const isDisplaced = this.#wasDisplaced || open.sentAt > (this.#deadline as number);
-    const urgency = URGENCY[this.hasEffects ? 'hasWritten' : isDisplaced ? 'displaced' : 'none'];
-    return open.channel.lock({ locks, isShared: this.#isShared, urgency, waitMs });
+    return open.channel.lock({
+      locks,
+      isShared: this.#isShared,
+      hasWritten: this.hasEffects,
+      ageMs: this.#ageMs,
+      waitMs,
+    });
   }
 
   /** Renews the locks unless a step is stuck, for which other clients must not wait. */
@@ -195,24 +202,23 @@ export class LockClient<Channel extends LockChannel> {
     for (const lock of locks) this.wanted.add(lock);
     debugAssert(this.#held.size <= this.wanted.size, 'a lock that is held stays wanted');
     if (this.wanted.size === this.#held.size) return;
-    this.#deadline ??= this.#ports.now() + this.#ports.timeoutMs;
+    this.#beganAt ??= this.#ports.now();
     if (this.#steps !== 0) this.doubt();
     const outcome = await (this.hasEffects ? this.#acquireLate() : this.#acquireEarly());
     if (outcome !== 'granted') throw errorOf(outcome);
   }
 
   async #acquireEarly(): Promise<LockOutcome> {
-    const { now, timeoutMs } = this.#ports;
+    const { timeoutMs } = this.#ports;
     for (;;) {
       // Mostly nobody else wants the locks, and one round trip gets them all.
       const missing = this.#attempts === 0 && this.#open.size === 0 ? this.#missing() : [];
       const outcome = await (missing.length > 1 ? this.#takeAtOnce(missing, 0) : this.#takeInOrder());
       if (outcome === 'granted') return outcome;
       this.#attempts++;
-      this.#wasDisplaced ||= outcome === 'elsewhere';
       const isDown = outcome instanceof Failure && ++this.#failures >= FAILURES_MAX;
       const limitMs = outcome === 'busy' ? Math.min(QUEUE_TIMEOUTS * timeoutMs, this.waitLimitMs) : timeoutMs;
-      if (isDown || now() > (this.#deadline as number) - timeoutMs + limitMs) return outcome;
+      if (isDown || this.#ageMs > limitMs) return outcome;
       assert(!this.hasEffects, 'only a unit that has not written releases its locks to take them again');
       const hasRead = this.#steps !== 0;
       if (hasRead) await this.#ports.beforeRelease();
@@ -276,7 +282,7 @@ export class LockClient<Channel extends LockChannel> {
 
   /** - skipped: the unit goes on without these locks, and no longer wants them. */
   async #take(group: GroupId, locks: readonly LockId[], waitMs: number): Promise<LockOutcome | 'skipped'> {
-    const { open: connect, setTimer, periodMs, timeoutMs, now } = this.#ports;
+    const { open: connect, setTimer, periodMs, timeoutMs } = this.#ports;
     const open = this.#open.get(group) ?? { channel: connect(group), sentAt: 0, hasLocks: false, isInDoubt: false };
     this.#open.set(group, open);
     this.#stopRenewing ??= setTimer(periodMs, this.#renew);
@@ -289,7 +295,7 @@ export class LockClient<Channel extends LockChannel> {
     // The next attempt needs a channel to another node.
     open.channel.end();
     this.#open.delete(group);
-    const isBrief = outcome === 'elsewhere' && (this.#deadline as number) - now() > timeoutMs / 2;
+    const isBrief = outcome === 'elsewhere' && this.#ageMs < timeoutMs / 2;
     if (isBrief || locks.some((lock) => lock !== ESCALATION_LOCK)) return outcome;
     // The escalation lock only prevents deadlocks, so a unit does without it if its group is down.
     this.wanted.delete(ESCALATION_LOCK);

@@ -5,17 +5,14 @@ import { LOCKS } from '../../../engine/layout/routes.js';
 import { parseCount } from '../protocol/parse.js';
 import type { LockId } from './lock-id.js';
 
-/**
- * The ranks in a queue. One that has lost its place must not pass one that cannot start over: it may be waiting for that
- * one's other locks.
- */
-export const URGENCY = { none: 0, displaced: 1, hasWritten: 2 } as const;
-
 export interface LockCall {
   /** Without any, the call asks whether the connection still has its locks, and renews them. */
   readonly locks: readonly LockId[];
   readonly isShared: boolean;
-  readonly urgency: number;
+  /** The holder cannot start over, so it goes before all others, which may be waiting for its locks. */
+  readonly hasWritten: boolean;
+  /** The time since the holder's first request. The oldest is next, so one that must ask again keeps its place. */
+  readonly ageMs: number;
   readonly waitMs: number;
   /** The name of the holder's node. */
   readonly node: string;
@@ -41,21 +38,31 @@ export function lockPeriodMs(tickMs: number): number {
   return Math.max(250, 5 * tickMs);
 }
 
-/** The arguments of GROUP LOCK: node shared urgency milliseconds locks. Each lock takes two bytes, the low one first. */
-export function encodeCall({ node, isShared, urgency, waitMs, locks }: LockCall): Word[] {
+/**
+ * The arguments of GROUP LOCK: node shared priority milliseconds locks. The priority's lowest bit is `hasWritten`, and the
+ * others are the age. Each lock takes two bytes, the low one first.
+ */
+export function encodeCall({ node, isShared, hasWritten, ageMs, waitMs, locks }: LockCall): Word[] {
   const bytes = Buffer.allocUnsafe(2 * locks.length);
   for (const [i, lock] of locks.entries()) bytes.writeUInt16LE(lock, 2 * i);
-  return [node, Number(isShared), urgency, waitMs, bytes];
+  return [node, Number(isShared), 2 * Math.floor(ageMs) + Number(hasWritten), waitMs, bytes];
 }
 
 /** Throws unless the arguments are those of `encodeCall`. */
 export function decodeCall(args: readonly Uint8Array[]): LockCall {
   const [node = '', ...numbers] = args.slice(0, 4).map(latin1);
-  const [shared, urgency = 0, waitMs = 0] = numbers.map(parseCount);
+  const [shared, priority = 0, waitMs = 0] = numbers.map(parseCount);
   const bytes = args[4] as Uint8Array;
   if (bytes.length % 2 !== 0 || bytes.length > 2 * LOCKS) throw new Error('syntax error');
   const locks: LockId[] = [];
   for (let at = 0; at < bytes.length; at += 2) locks.push((bytes[at] as number) | ((bytes[at + 1] as number) << 8));
   if (locks.some((lock) => lock >= LOCKS)) throw new Error('there is no such lock');
-  return { node, isShared: shared !== 0, urgency, waitMs, locks };
+  return {
+    node,
+    isShared: shared !== 0,
+    hasWritten: priority % 2 === 1,
+    ageMs: Math.floor(priority / 2),
+    waitMs,
+    locks,
+  };
 }

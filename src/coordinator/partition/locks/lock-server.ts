@@ -9,11 +9,12 @@ import { andThen, outcomeOf } from '../../../acceptor/scheduling/work.js';
 import { assert } from '../../../base/assert.js';
 import type { PermitNews, PermitStep } from '../../../rings/messages/consensus.js';
 import type { LockId } from './lock-id.js';
-import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer, URGENCY } from './lock-protocol.js';
+import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer } from './lock-protocol.js';
 import { type Holder, type LockRequest, LockTable, type Mark, type Waiter } from './lock-table.js';
 
 export interface LockServerPorts<Connection> {
   readonly periodMs: () => number;
+  readonly now: () => number;
   readonly setTimer: SetTimer;
   readonly mark: Mark;
   /** Whether this node's group serves the lock's slot, and no move has closed it. */
@@ -117,7 +118,7 @@ export class LockServer<Connection> {
     return session;
   }
 
-  #request(session: Session, { locks, urgency: asked, waitMs }: LockCall): LockReply | Promise<LockReply> {
+  #request(session: Session, { locks, hasWritten, ageMs, waitMs }: LockCall): LockReply | Promise<LockReply> {
     assert(session.pending === undefined, 'a connection waits for one request at a time');
     return outcomeOf((resolve) => {
       let cancel: (() => void) | undefined;
@@ -127,8 +128,9 @@ export class LockServer<Connection> {
         resolve(reply);
       };
       const grant = (): void => end('granted');
-      const urgency = Math.max(asked, session.locks.length === 0 ? URGENCY.none : URGENCY.displaced);
-      session.pending = { holder: session, locks, urgency, grant, end };
+      const since = hasWritten ? Number.NEGATIVE_INFINITY : this.#ports.now() - ageMs;
+      const isUrgent = hasWritten || session.locks.length !== 0;
+      session.pending = { holder: session, locks, since, isUrgent, grant, end };
       this.#table.request(session.pending);
       if (session.pending === undefined) return;
       this.#askForPermit();

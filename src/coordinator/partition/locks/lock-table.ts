@@ -19,8 +19,10 @@ export interface LockRequest {
   readonly holder: Holder;
   /** At least one. */
   readonly locks: readonly LockId[];
-  /** Above 0, others may be waiting for this holder, so it does not wait for their turn. */
-  readonly urgency: number;
+  /** Its place in the queue. The lowest is first. */
+  readonly since: number;
+  /** Others may be waiting for this holder, so it does not wait for their turn. */
+  readonly isUrgent: boolean;
   readonly grant: () => void;
 }
 
@@ -57,7 +59,6 @@ export class LockTable {
   readonly #readers = new Uint32Array(LOCKS);
   /** Those that have any lock. */
   #holders = 0;
-  /** The most urgent ones are first. */
   #queue: LockRequest[] = [];
   readonly #asleep = new Set<Waiter>();
   readonly #awake = new Set<Waiter>();
@@ -92,7 +93,7 @@ export class LockTable {
 
   /** `grant` may be called before this returns. */
   request(request: LockRequest): void {
-    const at = this.#queue.findLastIndex(({ urgency }) => urgency >= request.urgency) + 1;
+    const at = this.#queue.findLastIndex(({ since }) => since <= request.since) + 1;
     this.#queue.splice(at, 0, request);
     this.#review();
   }
@@ -145,8 +146,8 @@ export class LockTable {
     for (const { locks } of this.#asleep) wanted.add(locks);
     const granted: LockRequest[] = [];
     this.#queue = this.#queue.filter((request) => {
-      const { holder, locks, urgency } = request;
-      const isNext = !reserved.hasAny(locks) && (urgency !== 0 || !wanted.hasAny(locks));
+      const { holder, locks, isUrgent } = request;
+      const isNext = !reserved.hasAny(locks) && (isUrgent || !wanted.hasAny(locks));
       if (!isNext || locks.some((lock) => this.#conflicts(lock, holder.isShared, holder))) {
         wanted.add(locks);
         return true;

@@ -91,6 +91,7 @@ export class NodeLocks {
     this.#routes = routes;
     this.#granted = new LockServer({
       periodMs: () => this.#periodMs,
+      now: monotonic,
       setTimer,
       mark: (locks, mode) => {
         table.markLocks(locks, mode);

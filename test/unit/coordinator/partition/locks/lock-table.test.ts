@@ -11,9 +11,9 @@ beforeEach(() => {
   events = [];
 });
 
-function request(name: string, locks: number[], { isShared = false, urgency = 0 } = {}): Holder {
+function request(name: string, locks: number[], { isShared = false, since = 0, isUrgent = false } = {}): Holder {
   const holder = { isShared, locks: [] };
-  table.request({ holder, locks, urgency, grant: () => events.push(name) });
+  table.request({ holder, locks, since, isUrgent, grant: () => events.push(name) });
   return holder;
 }
 
@@ -43,21 +43,24 @@ it('lets only an urgent holder pass a waiter for all slots, and only while that 
   const first = request('first', [1]);
   const end = wait('flush');
   request('new', [2]);
-  const urgent = request('urgent', [3], { urgency: 1 });
+  const urgent = request('urgent', [3], { since: -1, isUrgent: true });
   table.release(first);
   table.release(urgent);
-  request('urgent too', [4], { urgency: 1 });
+  request('urgent too', [4], { since: -1, isUrgent: true });
   expect(events).toEqual(['first', 'urgent', 'flush']);
   end();
   expect(events.slice(3)).toEqual(['urgent too', 'new']);
 });
 
-it('lets a holder that has written pass those that have only lost their places', () => {
+it('gives a holder that asks again its old place, behind the plain requests', () => {
   const first = request('first', [1]);
-  request('displaced', [1], { urgency: 1 });
-  request('has written', [1], { urgency: 2 });
+  request('young', [1, 2], { since: 20 });
+  const end = wait('plain', [1, 2]);
+  const old = request('old', [2], { since: 10 });
   table.release(first);
-  expect(events).toEqual(['first', 'has written']);
+  end();
+  table.release(old);
+  expect(events).toEqual(['first', 'plain', 'old', 'young']);
 });
 
 it('queues a reader behind a writer that waits for other readers', () => {
