@@ -172,7 +172,7 @@ export class Member {
     const { leader } = group;
     const append = () =>
       group.leader === leader ? group.append(proposal) : this.#tell(() => this.#pending.push(proposal));
-    leader.machine.setTimer(group.world.random.between(1, 3), () => {
+    leader.machine.setTimer(group.world.random.between(1, group.world.random.pick([3, 40])), () => {
       if (group.world.canary === 'followers-ignore-the-permit') append();
       else leader.#permit.withoutLocks(append);
       leader.#round();

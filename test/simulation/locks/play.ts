@@ -23,6 +23,8 @@ const CLIENTS = 8;
 const DURATION_MS = 6000;
 /** As in partition/moves.ts. */
 const SETTLE_MS = 1000;
+/** Without faults, a write in flight waits for nothing but a change of leader. */
+const PLANNED_SETTLE_MAX_MS = 100;
 const FROZEN_DELAY_MAX_MS = 2000;
 const BROKEN = new Failure('the connection has broken');
 
@@ -231,7 +233,7 @@ class Play {
         throw result instanceof Failure ? result : new Failure('a step was refused');
       }
       access.length = result;
-      await machine.sleep(random.chance(0.07) ? random.below(this.#plan === 'faults' ? 200 : 50) : 0);
+      await machine.sleep(random.chance(0.07) ? random.below(this.#plan === 'frozen holder' ? 50 : 200) : 0);
     }
     if (canary !== 'no-validation') await locks.validate();
   }
@@ -279,8 +281,9 @@ class Play {
     if (!mayClose || canary === 'locks-while-a-move-settles') end?.();
     if (!mayClose) return;
     const settled = Promise.all([this.world.sleep(random.below(30)), ...from.members.map((member) => member.settle())]);
-    const isSettled = await Promise.race([settled, this.world.sleep(SETTLE_MS)]);
-    if (!isSettled && this.#plan === 'planned') throw new Error('a move has gone on without a write in flight');
+    const isPlanned = this.#plan === 'planned';
+    const isSettled = await Promise.race([settled, this.world.sleep(isPlanned ? PLANNED_SETTLE_MAX_MS : SETTLE_MS)]);
+    if (!isSettled && isPlanned) throw new Error('a lock has delayed a write that a move waits for');
     end?.();
     const to = random.pick(this.#groups.filter((group) => group !== from));
     to.values.set(slot, from.values.get(slot) as string);
