@@ -97,6 +97,58 @@ it.each([
   expect(Number(await infoField(node, 'cluster', 'cluster_cross_slot_splits'))).toBeGreaterThan(100);
 });
 
+/** Each argument is a call, in which # stands for a key. */
+const CALLS = `local out = {}
+for i = 2, #ARGV do
+  local words = {}
+  for word in ARGV[i]:gmatch('%S+') do words[#words + 1] = word:sub(1, 1) == '#' and KEYS[tonumber(word:sub(2))] or word end
+  redis.setresp(tonumber(ARGV[1]))
+  local reply = redis.pcall(unpack(words))
+  out[i - 1] = type(reply) == 'table' and reply.err or reply
+end
+return out`;
+/** The first two keys are mostly hashes, and then come a list, a sorted set and a set. */
+const ON_COPIES = [
+  ...['HSET #1 ? ?', 'HINCRBY #2 ? ?', 'HDEL #1 ?', 'HDEL #2 ? ?', 'HMGET #1 ? ?', 'HGET #2 ?', 'HLEN #2', 'EXISTS #1'],
+  ...['RPUSH #3 ?', 'LPOP #3', 'LRANGE #3 0 -1', 'ZINCRBY #4 0.1 ?', 'ZPOPMIN #4', 'ZRANGE #4 0 -1 WITHSCORES'],
+  ...['SADD #5 ?', 'SREM #5 ?', 'SISMEMBER #5 ?', 'EXISTS #3', 'ZSCORE #4 ?', 'SCARD #5'],
+];
+const NOT_ON_COPIES = [
+  ...[
+    'HRANDFIELD #1 0',
+    'TYPE #3',
+    'DEL #?',
+    'RENAME #1 #2',
+    'PEXPIRE #? 0',
+    'EXPIRE #? 1000',
+    'SET #? ?',
+    'LLEN #?',
+    'SELECT 1',
+  ],
+  ...['HEXPIRE #1 1000 FIELDS 1 ?', 'HPEXPIRE #2 0 FIELDS 1 ?', 'FLUSHDB', 'SELECT 0', 'HINCRBY #1 ? x', 'KEYS none'],
+  ...[`RPUSH #3 ${'.'.repeat(5000)}`, `HSET #1 ? ${'.'.repeat(70_000)}`],
+];
+
+it('a script of many calls on small keys gets the same replies from their copies', { timeout: 600_000 }, async () => {
+  const nodes = await startNodes('memory', 3, 1, 1);
+  const clients = [await RawClient.open((await servers.start()).port), await (nodes[0] as ClusterNode).open()];
+  for (const client of clients) onTestFinished(() => client.close());
+  const random = new Random(SEED);
+  const keys = ['a', 'b', 'c', 'd', 'e'];
+  const drawCall = () =>
+    random.pick(random.chance(0.06) ? NOT_ON_COPIES : ON_COPIES).replaceAll('?', () => `${random.between(1, 4)}`);
+  const state = ['HMGET a 1 2 3 4', 'HMGET b 1 2 3 4', 'LRANGE c 0 -1', 'ZRANGE d 0 -1 WITHSCORES', 'SORT e', 'DBSIZE'];
+  const rounds = sized(400);
+  for (let round = 0; round < rounds; round++) {
+    const script = ['EVAL', CALLS, keys.length, ...keys, random.pick([2, 3]), ...Array.from({ length: 20 }, drawCall)];
+    const reset = random.chance(0.1) ? [['FLUSHALL']] : [];
+    const requests = random.chance(0.2) ? [['MULTI'], ['HSET', 'a', 1, 1], script, ['EXEC']] : [script];
+    await compare(clients, [...reset, ...requests, ...state.map((words) => words.split(' '))]);
+  }
+  const stats = await Promise.all(nodes.map((node) => infoField(node, 'commandstats', 'cmdstat_dump')));
+  expect(stats.reduce((sum, text) => sum + Number(/calls=(\d+)/.exec(text)?.[1] ?? 0), 0)).toBeGreaterThan(rounds);
+});
+
 it.runIf(IS_THOROUGH)('gives no internal error to several such clients at once', { timeout: 600_000 }, async () => {
   const nodes = await startNodes('disk', 2, 2, 2);
   await ask(nodes[0] as ClusterNode, 'FUNCTION', 'LOAD', LIBRARY);

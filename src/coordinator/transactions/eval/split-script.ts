@@ -1,7 +1,7 @@
 /**
  * Runs a script call by call, on a thread that has no shard.
  *
- * Next: scripts/threads/worker.ts, and split/unit.ts for the calls.
+ * Next: scripts/threads/split-session.ts, and split/unit.ts for the calls.
  */
 import type { Client } from '../../../acceptor/clients/client.js';
 import { type Answer, type CommandContext, NO_REPLY, Pieces } from '../../../acceptor/clients/handler.js';
@@ -13,7 +13,7 @@ import { type Command, commandById } from '../../../config/commands/table.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import type { DeadlockRisk } from '../../partition/locks/late-scripts.js';
 import { START_OVER } from '../../partition/locks/lock-client.js';
-import { ESCALATION_LOCK, locksOfKeys } from '../../partition/locks/lock-id.js';
+import { ESCALATION_LOCK, lockOfKey, locksOfKeys } from '../../partition/locks/lock-id.js';
 import type { NodeLocks } from '../../partition/locks/node-locks.js';
 import { errorOf, type Received } from '../../partition/routing/call.js';
 import { type ForwardingParts, mayWrite } from '../../partition/routing/single-forwarder.js';
@@ -25,9 +25,10 @@ import type { ScriptRun } from '../runner/run.js';
 import { ROLLED_BACK } from '../scripts/limits.js';
 import { nameOf } from '../scripts/needs.js';
 import type { ScriptParts } from '../scripts/scripts.js';
-import type { SplitCall } from '../scripts/task.js';
+import type { Dumps, SplitCall } from '../scripts/task.js';
 import type { ScriptThread } from '../scripts/threads/thread.js';
-import { failedPartWay, isInterruption } from '../split/errors.js';
+import { dumpSmall } from '../split/copies.js';
+import { asFailure, failedPartWay, isInterruption } from '../split/errors.js';
 import { ALWAYS, SplitUnit } from '../split/unit.js';
 import { byteStrings } from './eval.js';
 
@@ -114,7 +115,7 @@ export class SplitScript {
     const { executor, scripts } = this.#server;
     const [client, run] = [this.#client, this.#run];
     const outcome = await executor.runSplit(
-      { client, run, ask: (...question) => scripts.ask(client, ...question), call: this.#call },
+      { client, run, ask: (...question) => scripts.ask(client, ...question), call: this.#callEach, dump: this.#dump },
       thread,
     );
     if (outcome instanceof Failure) return this.failure(outcome);
@@ -132,7 +133,24 @@ export class SplitScript {
     return failedPartWay('script', error.text.replace(ROLLED_BACK, ''));
   }
 
-  readonly #call = async (asked: SplitCall): Promise<Uint8Array | Failure> => {
+  /** Only the keys that the unit locks anyway, since a further lock might come too late. */
+  readonly #dump = (keys: readonly string[]): Promise<Dumps | Failure> => {
+    const { database } = this.#run;
+    const locked = keys.filter((key) => this.#unit.locks.wanted.has(lockOfKey(database, key)));
+    return dumpSmall(this.#unit.keyed({ database, protocol: 2 }, ALWAYS), database, locked).catch(asFailure);
+  };
+
+  readonly #callEach = async (calls: readonly SplitCall[]): Promise<Uint8Array | Failure> => {
+    let reply: Received = [];
+    for (const call of calls) {
+      reply = await this.#call(call);
+      if (reply instanceof Failure) return reply;
+    }
+    // A copy of its own size, because the thread would get a copy of the whole pool.
+    return new Uint8Array(Buffer.concat(reply));
+  };
+
+  async #call(asked: SplitCall): Promise<Received> {
     const { locks } = this.#unit;
     const command = commandById(asked.command) as Command;
     const args: Uint8Array[] = asked.args.map((word) => Buffer.from(word, 'latin1'));
@@ -149,8 +167,6 @@ export class SplitScript {
     // As on one server, a script may catch the refusal of its first write for memory.
     const isFatal = (text: string): boolean =>
       isInterruption(text) && (this.#mayHaveWritten || !text.startsWith('OOM '));
-    if (error !== undefined && (asked.isAnswered === true || isFatal(error))) return new Failure(error);
-    // A copy of its own size, because the thread would get a copy of the whole pool.
-    return new Uint8Array(Buffer.concat(reply as Buffer[]));
-  };
+    return error !== undefined && (asked.isAnswered === true || isFatal(error)) ? new Failure(error) : reply;
+  }
 }

@@ -14,6 +14,7 @@
 
 import type { Environment } from '../../../acceptor/environment.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
+import { assert } from '../../../base/assert.js';
 import { type Command, commandById } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { REACH_FLAGS } from '../runner/flags.js';
@@ -147,7 +148,8 @@ export class ScriptExecutor implements ExecutorParts {
     const answer = async (question: Question): Promise<unknown> => {
       if (question.type === 'command')
         return task.ask(commandById(question.command) as Command, question.args, question.protocol);
-      const reply = question.type === 'call' ? await task.call(question) : undefined;
+      assert(question.type === 'calls' || question.type === 'dumps', 'a split script has no shard and no debugger');
+      const reply = await (question.type === 'calls' ? task.call(question.calls) : task.dump(question.keys));
       return reply instanceof Failure ? script.kill(reply) : reply;
     };
     try {

@@ -40,21 +40,24 @@ export interface ScriptTask {
   readonly ask: ScriptHost['ask'];
 }
 
-/** An engine command of a split script. The answer is its reply, or undefined to end the script. */
+/** An engine command of a split script. */
 export interface SplitCall {
-  readonly type: 'call';
   readonly command: number;
   readonly args: readonly string[];
   readonly database: number;
   readonly protocol: number;
-  /** The script has been told that this call succeeds (threads/scanned-keys.ts), so any error must end it. */
+  /** The script has been told that this call succeeds (threads/split-session.ts), so any error must end it. */
   readonly isAnswered?: boolean;
 }
 
+/** The payloads of DUMP by key, with null for a missing key. One that is not worth copying is left out. */
+export type Dumps = ReadonlyMap<string, Uint8Array | null>;
+
 /** A script that runs call by call, on no shard (eval/split-script.ts). */
 export interface SplitTask extends ScriptTask {
-  /** Resolves to the reply, or to the error that ends the script. */
-  call(call: SplitCall): Promise<Uint8Array | Failure>;
+  /** Resolves to the last reply, or to the error that ends the script. No call begins before the previous one's reply. */
+  call(calls: readonly SplitCall[]): Promise<Uint8Array | Failure>;
+  dump(keys: readonly string[]): Promise<Dumps | Failure>;
 }
 
 /** A script that is a unit of its own. */

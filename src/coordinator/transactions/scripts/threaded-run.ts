@@ -6,6 +6,7 @@
 
 import type { Environment } from '../../../acceptor/environment.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
+import { assert } from '../../../base/assert.js';
 import { ShardSet } from '../../../base/shard-set.js';
 import { type Command, commandById } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
@@ -103,6 +104,7 @@ export class ThreadedRun {
     if (question.type === 'stop')
       return this.#script.task.debug?.pause(question, () => this.#script.error !== undefined);
     if (question.type === 'shard') return this.#extend(question.shard);
+    assert(question.type === 'command', 'only a split script asks for calls or dumps');
     return this.#script.task.ask(commandById(question.command) as Command, question.args, question.protocol);
   }
 

@@ -2,7 +2,8 @@
  * A plain client's command on keys of several slots, outside of transactions and scripts, under `cluster-cross-slot split`.
  * It is a unit of one call.
  *
- * Next: unit.ts, or pipelined-batches.ts for an MSET, DEL or the like. An MGET first tries to do without locks (quiet-read.ts), and a blocking command waits in blocking.ts.
+ * Next: unit.ts, or pipelined-batches.ts for an MSET, DEL or the like. An MGET first tries to do without locks
+ * (quiet-read.ts), and a blocking command waits in blocking.ts.
  */
 import { type Answer, type CommandContext, NO_REPLY } from '../../../acceptor/clients/handler.js';
 import { atOnce } from '../../../acceptor/scheduling/slices.js';

@@ -1,11 +1,14 @@
-/** Reads whole keys, as the commands that recreate them. */
+/** Reads whole keys, as the commands that recreate them or as dumps. */
 import { type CacheEntry, requestsOfEntry } from '../../../acceptor/clients/in-process/cache-entry.js';
 import type { Reply } from '../../../acceptor/clients/in-process/reply-parser.js';
-import type { Slices } from '../../../acceptor/scheduling/slices.js';
+import { atOnce, type Slices } from '../../../acceptor/scheduling/slices.js';
 import { sumOf } from '../../../base/sum.js';
+import { monotonic } from '../../../base/system/clocks.js';
 import { Failure } from '../../../rings/messages/value.js';
-import type { Received, Words } from '../../partition/routing/call.js';
+import { begins, integerOf, type Received, type Words } from '../../partition/routing/call.js';
+import { bytesOf } from '../../partition/routing/single-forwarder.js';
 import { decodeReply } from '../../partition/routing/split.js';
+import type { Dumps } from '../scripts/task.js';
 
 /** Commands on one key. Several run as a transaction. */
 export type OnKey = readonly [key: Uint8Array, ...commands: Words[]];
@@ -15,6 +18,12 @@ export type Ask = (requests: readonly OnKey[], writes: boolean) => Promise<Recei
 
 /** The most that one command fetches from the groups of its keys. */
 export const FETCHED_MAX = 64 * 1024 ** 2;
+
+/** Fetching a larger collection would cost a script more than its calls do. */
+const SMALL_BYTES = 4096;
+const SMALL_FOR_MS = 500;
+/** A long string may take little memory, if it is compressed or on disk. */
+const SMALL_TYPES = ['+none', '+hash', '+list', '+set', '+zset'];
 
 /** Unlike a script's own errors, CROSSSLOT cannot be caught. */
 const TOO_LARGE = new Failure(
@@ -69,6 +78,44 @@ export async function readCopies(
   // A compressed value is larger than its memory.
   if (sumOf(values, (value) => (Array.isArray(value) ? value[0] : value)?.length ?? 0) > maxBytes) throw TOO_LARGE;
   return keys.map((key, i) => copyOf(key, values[i] ?? null, Number(expiries[i])));
+}
+
+/** The keys that were found small lately. Asking each time would take as long as the copies save. */
+const small = { keys: new Set<string>(), until: 0 };
+
+/** Dumps those of the keys that are small collections, or missing. */
+export async function dumpSmall(ask: Ask, database: number, keys: readonly string[]): Promise<Dumps> {
+  const request = (name: string, key: string): OnKey => {
+    const bytes = Buffer.from(key, 'latin1');
+    return [bytes, [name, [bytes]]];
+  };
+  if (monotonic() > small.until) Object.assign(small, { keys: new Set(), until: monotonic() + SMALL_FOR_MS });
+  const known = small.keys;
+  const unknown = keys.filter((key) => !known.has(`${database} ${key}`));
+  const facts = await ask(
+    unknown.flatMap((key) => [request('type', key), request('memory|usage', key)]),
+    false,
+  );
+  for (const [i, key] of unknown.entries()) {
+    const [type, size] = facts.slice(2 * i) as [Received, Received];
+    if (SMALL_TYPES.some((name) => begins(type, name)) && (integerOf(size) ?? 0) < SMALL_BYTES)
+      known.add(`${database} ${key}`);
+  }
+  const chosen = keys.filter((key) => known.has(`${database} ${key}`));
+  const dumps = new Map<string, Uint8Array | null>();
+  for (const [i, reply] of (
+    await ask(
+      chosen.map((key) => request('dump', key)),
+      false,
+    )
+  ).entries()) {
+    const key = chosen[i] as string;
+    const dump = reply instanceof Failure || bytesOf(reply) > SMALL_BYTES ? undefined : atOnce(decodeReply(reply));
+    // A copy of its own size, because a thread would get a copy of the whole pool.
+    if (dump === null || dump instanceof Uint8Array) dumps.set(key, dump && new Uint8Array(dump));
+    else known.delete(`${database} ${key}`);
+  }
+  return dumps;
 }
 
 export function copyOf(key: Uint8Array, value: Buffer | CacheEntry | null, expiresAt: number): Copy {

@@ -24,6 +24,7 @@ import { type ForwardingParts, mayWrite } from '../../partition/routing/single-f
 import { divide, join, type Share, splitOf } from '../../partition/routing/split.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import { coversDatabase, coversEveryDatabase } from '../runner/reach.js';
+import type { Ask } from './copies.js';
 import { asFailure, failedPartWay } from './errors.js';
 import { LAPSED, Lifetimes, type PlacedStep, type Step } from './lifetimes.js';
 import { runOverSlots } from './over-slots.js';
@@ -189,11 +190,11 @@ export class SplitUnit {
     if (splitOf(command) !== undefined) return this.#sendShares(locks, command, args, dialect, reuses);
     const refusal = MAY_REACH.includes(command.name) ? reachRefusal(command, args, dialect.database) : undefined;
     for (const lock of locks) this.locks.wanted.add(lock);
-    return refusal ?? runOverSlots(this.#server, this.#keyed(dialect, reuses), command, args, dialect.protocol);
+    return refusal ?? runOverSlots(this.#server, this.keyed(dialect, reuses), command, args, dialect.protocol);
   }
 
   /** Sends commands that each have one key. */
-  #keyed(dialect: Dialect, isReused: IsReused): Parameters<typeof runOverSlots>[1] {
+  keyed(dialect: Dialect, isReused: IsReused): Ask {
     return (requests, writes) => {
       const locks = requests.map(([key]) => lockOfKey(dialect.database, key));
       const place: Place = (channelOf) =>

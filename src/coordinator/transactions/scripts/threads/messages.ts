@@ -49,9 +49,13 @@ export interface SplitJob extends Pick<Job, 'run' | 'maxMemory'> {
   readonly maxSteps: number;
 }
 
-/** The thread sleeps until it has the answer: the debugger's command, whether it has the shard now, or a reply. */
+/**
+ * The thread sleeps until it has the answer: a reply, dumps, the debugger's command, or whether it has the shard now. For a
+ * split script, undefined ends it.
+ */
 export type Question =
-  | SplitCall
+  | { readonly type: 'calls'; readonly calls: readonly SplitCall[] }
+  | { readonly type: 'dumps'; readonly keys: readonly string[] }
   | ({ readonly type: 'stop' } & Stop)
   | { readonly type: 'shard'; readonly shard: number }
   | { readonly type: 'command'; readonly command: number; readonly args: readonly string[]; readonly protocol: number };

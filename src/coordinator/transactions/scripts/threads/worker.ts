@@ -18,12 +18,11 @@ import type { Stop } from '../../runner/debug/messages.js';
 import type { ScriptHost } from '../../runner/run.js';
 import { packNotes } from '../../scheduler/note-batches.js';
 import { Abort } from '../../session/abort.js';
-import type { Argument, Reply, SessionHost } from '../../session/contract.js';
+import type { SessionHost } from '../../session/contract.js';
 import { Recording } from '../../session/recording.js';
 import { Session } from '../../session/session.js';
 import { attempt, attemptInJournal } from '../attempt.js';
 import { checkLimits, JOB_STEPS } from '../limits.js';
-import type { SplitCall } from '../task.js';
 import { runParts } from '../transaction-parts.js';
 import {
   Control,
@@ -35,7 +34,7 @@ import {
   type ThreadData,
 } from './messages.js';
 import { runRehearsed } from './rehearsal.js';
-import { ScannedKeys } from './scanned-keys.js';
+import { SplitSession } from './split-session.js';
 
 /** Measurements are this part of the limit apart. A script may exceed the limit by as much. */
 const INTERVAL_PART = 1 / 4;
@@ -192,40 +191,6 @@ class Host implements SessionHost, ScriptHost, Supervisor {
   }
 }
 
-const ONE: Reply = { bytes: Buffer.from(':1\r\n'), start: 0, end: 4 };
-
-function sendCall(call: SplitCall): Buffer {
-  checkKilled();
-  const reply = askAcceptor(call);
-  if (!ArrayBuffer.isView(reply)) throw new Abort('killed');
-  return Buffer.from(reply.buffer);
-}
-
-const scanned = new ScannedKeys(sendCall);
-
-class SplitSession extends Session {
-  override call(command: Command, words: readonly Argument[], first: number): Reply {
-    const { database, protocol } = this;
-    const call = {
-      type: 'call',
-      command: command.id,
-      args: words.slice(first).map(String),
-      database,
-      protocol,
-    } as const;
-    if (scanned.defer(command, call)) return ONE;
-    scanned.flush();
-    const bytes = sendCall(call);
-    scanned.noteReply(command, call, bytes);
-    return { bytes, start: 0, end: bytes.length };
-  }
-
-  /** The connection that runs a search checks its index against the user's rules. */
-  override prefixesOf(): readonly string[] {
-    return [];
-  }
-}
-
 function runSplit({ run, maxMemory, maxSteps }: SplitJob): Done {
   heap.begin(maxMemory);
   const supervisor: ScriptHost & Supervisor = {
@@ -240,9 +205,10 @@ function runSplit({ run, maxMemory, maxSteps }: SplitJob): Done {
     },
     ask: (...question) => host.ask(...question),
   };
+  splitSession.beginScript(run);
   let result = attemptInJournal({ run }, splitSession, supervisor);
   try {
-    scanned.end();
+    splitSession.endScript();
   } catch (error) {
     if (!(error instanceof Abort)) throw error;
     result = error.reason;
@@ -278,7 +244,10 @@ function askAcceptor(question: Question): unknown {
 }
 
 const host = new Host();
-const splitSession = new SplitSession([], host);
+const splitSession = new SplitSession(module, host, (question) => {
+  checkKilled();
+  return askAcceptor(question);
+});
 const heap = new HeapLimit();
 port.on('message', (job: Job | SplitJob) => {
   const done = 'isSplit' in job ? runSplit(job) : host.run(job);

@@ -18,7 +18,7 @@ function scriptOf() {
   const runSplit = async ({ call }) => {
     for (const step of state.steps) {
       const [name, key] = typeof step === 'string' ? step.split(' ') : [void step()];
-      const reply = name && (await call({ command: commandId(name), args: [key], database: 0, protocol: 2 }));
+      const reply = name && (await call([{ command: commandId(name), args: [key], database: 0, protocol: 2 }]));
       if (reply instanceof Failure) return reply;
     }
     return {};
