@@ -488,6 +488,11 @@ class ClientConnection {
     if (!this.closed && (!this.isWaiting || this.#watches !== 0)) this.socket.resume();
   }
 
+  /** Its client may be gone, so it must not be given an element to take. An in-process one that has ended still reads. */
+  get hasHungUp(): boolean {
+    return this.ended && this.socket.inProcess !== true;
+  }
+
   /** Whether there are unanswered requests or unsent replies. */
   get isBusy(): boolean {
     return this.exchanges.length !== 0 || this.unframed.head !== undefined || this.#output.pending !== 0;

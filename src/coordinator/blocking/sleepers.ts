@@ -44,7 +44,7 @@ export class Sleepers {
   sleep(call: Call): void {
     const { client, sender } = call;
     // As in Redis, a client that has closed its sending side counts as gone.
-    const hasLeft = client.isGone || (sender.ended && sender.socket.inProcess !== true && sender.hops === 0);
+    const hasLeft = client.isGone || (sender.hasHungUp && sender.hops === 0);
     if (hasLeft && !client.isGone) sender.endAfterReply();
     if (!client.mayBlock) this.#interrupt(call, 'timeout');
     this.#checkOwner(call);

@@ -153,7 +153,7 @@ export class Forwarder implements Forwarding, BundleHost {
     if (isLast) sender.forwarded.noteReplies(bundle.count, bundle.replyBytes);
     if (part.isOwn === true && sender.heldBytes + sender.output.buffered > BUFFERED_MAX) sender.socket.destroy();
     sender.forwarded.add(-count);
-    if (sender.forwarded.count === 0) this.#relays.releaseSender(sender);
+    this.#relays.releaseSender(sender);
     dispatcher.deliverRemote(sender, exchange, part, count, isLast);
   }
 

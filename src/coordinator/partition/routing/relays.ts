@@ -109,8 +109,9 @@ export class Relays {
     return exclusive.relay;
   }
 
-  /** Call when the client has no forwarded request left. */
+  /** Call when a forwarded request has been answered. After the last one, the client may take other relays. */
   releaseSender(sender: Connection): void {
+    if (sender.forwarded.count !== 0) return;
     if (this.#own.size !== 0) {
       for (const { end } of this.#own.get(sender)?.values() ?? []) end();
       this.#own.delete(sender);

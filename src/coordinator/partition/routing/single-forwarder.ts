@@ -160,7 +160,7 @@ export class SingleForwarder {
       return [received, own as Own];
     } finally {
       sender.forwarded.add(-1);
-      if (sender.forwarded.count === 0) this.relays.releaseSender(sender);
+      this.relays.releaseSender(sender);
     }
   }
 
@@ -180,7 +180,7 @@ export class SingleForwarder {
       return answerOf(await send(this.relays.own(group, sender), () => sender.onProposed?.(true)));
     } finally {
       sender.forwarded.add(-1);
-      if (sender.forwarded.count === 0) this.relays.releaseSender(sender);
+      this.relays.releaseSender(sender);
     }
   }
 
@@ -288,8 +288,7 @@ export class SingleForwarder {
       relay.hangUp();
     };
     blocked.add(client, { reason: 'keys', end });
-    if (!client.mayBlock || client.isGone || (connection.ended && connection.socket.inProcess !== true))
-      blocked.end(client, 'timeout');
+    if (!client.mayBlock || client.isGone || connection.hasHungUp) blocked.end(client, 'timeout');
     connection.watch(true);
     connection.setAsleep(true);
     connection.onAnswered?.();

@@ -83,8 +83,7 @@ class BlockedCall {
       this.#end = end;
       this.#wake();
     });
-    if (client.isGone || (connection.ended && connection.socket.inProcess !== true))
-      server.blocked.end(client, 'timeout');
+    if (client.isGone || connection.hasHungUp) server.blocked.end(client, 'timeout');
     connection.setAsleep(true);
     connection.onAnswered?.();
     try {
@@ -150,8 +149,7 @@ class BlockedCall {
       // An element must not be taken for a client that has gone while it waited for the locks.
       if (client.isGone) return NO_REPLY;
       if (this.#end !== undefined) return NOTHING;
-      const hasHungUp = connection.ended && connection.socket.inProcess !== true;
-      if (hasHungUp && server.elapsed() - since > HALF_CLOSED_MS) return LOCKED;
+      if (connection.hasHungUp && server.elapsed() - since > HALF_CLOSED_MS) return LOCKED;
       const reply = onlyReply(await unit.call(command, this.#args, dialect));
       if (!isNull(reply)) return answerOf(reply);
       this.#empty = reply;

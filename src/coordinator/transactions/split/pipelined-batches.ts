@@ -63,7 +63,7 @@ class Gathering {
       return (await this.#answers)[index] as Answer;
     } finally {
       forwarded.endPending();
-      if (forwarded.count === 0) server.routing.singles.relays.releaseSender(connection);
+      server.routing.singles.relays.releaseSender(connection);
     }
   }
 

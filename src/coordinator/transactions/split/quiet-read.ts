@@ -65,7 +65,7 @@ export function readQuietly(context: Context, ownerOf: (slot: number) => GroupId
     } finally {
       if (LATEST.get(connection) === promise) LATEST.delete(connection);
       forwarded.endPending();
-      if (forwarded.count === 0) server.routing.singles.relays.releaseSender(connection);
+      server.routing.singles.relays.releaseSender(connection);
       resolve(undefined);
     }
   };
