@@ -181,9 +181,14 @@ export class LaneMemory {
     setUntil(this.#freshUntil, now, ms);
   }
 
+  /** Acceptor: whether no other node can lead right now. The node's status may be older than an election. */
+  leadsForCertain(): boolean {
+    return this.#isInFuture(this.#leaseUntil);
+  }
+
   /** Acceptor: whether the shards and their commit rings are known to hold every committed write right now. */
   hasLease(): boolean {
-    return this.#isInFuture(this.#leaseUntil) && this.behind.get() === 0 && !this.commitLock.isApplying;
+    return this.leadsForCertain() && this.behind.get() === 0 && !this.commitLock.isApplying;
   }
 
   /** Acceptor: whether the data is within the staleness limit right now. */

@@ -62,7 +62,7 @@ const SLOWEST_POLL_MS = 50;
  */
 const READS_ALONG_MAX = 128;
 
-export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf'> {
+export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf' | 'areLocksElsewhere'> {
   /** The acceptor's engine. */
   readonly engine: Engine;
   readonly ports: readonly ShardPort[];
@@ -94,7 +94,7 @@ export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf'> {
   readonly isAlone: boolean;
   readonly refusesWrites: () => boolean;
   /** See turn/forwarding.ts. */
-  readonly missesLocks: () => boolean;
+  readonly missesLocks: (connection?: Connection) => boolean;
   /** Runs a dispatcher turn. */
   readonly turn: () => void;
   /** Like `fail`, for an internal request. */
@@ -165,6 +165,10 @@ export class LogLane implements LogRoute {
     return this.takesReads(connection);
   }
 
+  get leadsForCertain(): boolean {
+    return this.#options.lane.leadsForCertain();
+  }
+
   /** Whether this node leads, and its shards have applied all committed entries. If so, the safe time advances. */
   hasLease(nowMs = this.#options.now()): boolean {
     const { lane, ports } = this.#options;
@@ -216,7 +220,7 @@ export class LogLane implements LogRoute {
 
   /** Whether its reads of keys must go through the log, where the leader keeps them clear of its slot locks. */
   logsReads(connection: Connection): boolean {
-    return this.#options.missesLocks() && !connection.readsStale;
+    return this.#options.missesLocks(connection) && !connection.readsStale;
   }
 
   waitsForPause(connection: Connection): boolean {

@@ -136,7 +136,8 @@ export class Replication {
       commitsBatches: options.tail !== undefined && dispatcher.dispatch !== 'ring',
       isAlone: options.isAlone,
       refusesWrites: () => server.gate.writeRefusal !== undefined,
-      missesLocks: () => dispatcher.forwarding?.missesLocks === true,
+      missesLocks: (connection) => dispatcher.forwarding?.missesLocks(connection) === true,
+      areLocksElsewhere: () => this.status?.role !== 'leader' && dispatcher.forwarding?.missesLocks() === true,
       slices: server.slices,
       now: server.now,
       // In a partitioned cluster, an earlier request of the same read may have written here through another node.

@@ -8,6 +8,6 @@ export interface Forwarding {
   take(connection: Connection): number;
   /** Whether a client may have more request bytes in flight than others, because it waits for other groups. */
   maySendMore(connection: Connection): boolean;
-  /** Whether another node has this group's slot locks, so that a read of this node's data could see half of a unit. */
-  readonly missesLocks: boolean;
+  /** Whether another node may have this group's slot locks, so that a read of this node's data could see half of a unit. */
+  missesLocks(connection?: Connection): boolean;
 }

@@ -180,6 +180,35 @@ it('shows none to a read at a follower, and to none of all keys, while PING and 
   expect(await Promise.all(reads)).toEqual([...ofKeys, value, [], 3, [], 3, [], 3]);
 });
 
+it('shows none to a read at a leader that has yet to hear of its successor', { timeout: 180_000 }, async () => {
+  const options = { ...OPTIONS, 'cluster-write-timeout': 60_000, 'cluster-tick': 100 };
+  const trios = await Groups.start(2, { replicas: 3, options });
+  onTestFinished(() => trios.end());
+  const old = await trios.leader(0);
+  const others = trios.groups[0]?.nodes.filter((node) => node !== old) as ClusterNode[];
+  const reader = await open(old);
+  await reader.call('SET', KEY, 'before');
+  old.stop();
+  let holder: RawClient | undefined;
+  await waitFor(async () => {
+    for (const node of others) {
+      const client = await relayTo(node);
+      if ((await lock(client, [KEY])) === GRANTED) holder = client;
+      else client.close();
+    }
+    return holder !== undefined;
+  }, 60_000);
+  const writer = holder as RawClient;
+  await writer.call('SET', KEY, 'half');
+  const read = reader.call('GET', KEY);
+  old.resume();
+  // A node that has been away may count as down for a moment.
+  for (let i = 0; i < 100; i++) await Promise.all([writer.call('SET', KEY, 'half'), sleep(10)]);
+  await writer.call('SET', KEY, 'whole');
+  unlock(writer);
+  expect(await read).toMatch(/^(whole$|-CLUSTERDOWN |-TRYAGAIN )/);
+});
+
 it('flushes no group while a slot of another is locked', async () => {
   await ask(far, 'SET', FAR, 'kept');
   const holder = await holding(KEY);

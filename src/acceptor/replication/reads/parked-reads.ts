@@ -18,6 +18,8 @@ import { neededOnLeader, type SafeTime, TOLERANCE_MS } from './safe-time.js';
 /** Called when reads may run, or with an error if they must fail. */
 export type Settle = (error: string | undefined) => void;
 
+const REPLACED = 'TRYAGAIN this node was replaced as the leader';
+
 interface Parked {
   number: number;
   readonly arrival: number;
@@ -30,6 +32,10 @@ interface Parked {
   /** The reads need the newest data even if clients may read stale data. */
   readonly needsNewest: boolean;
   readonly settles: Settle[];
+  /** They have asked for a read index, and have none yet. */
+  isAsking: boolean;
+  /** They have got it from another leader, whose locks do not hold them back. */
+  missesLocks: boolean;
 }
 
 export interface ParkedReadsOptions {
@@ -47,6 +53,8 @@ export interface ParkedReadsOptions {
   readonly arrivalOf: (connection?: Connection) => number;
   /** Counts the writes that a later read must follow even if they are not acknowledged: on a single node, all. */
   readonly earlierWrites: () => number;
+  /** Whether another leader is known to have this group's slot locks (coordinator/partition/locks). */
+  readonly areLocksElsewhere: () => boolean;
   /** Applies committed entries on idle shards. */
   readonly runCommitted: () => void;
 }
@@ -161,6 +169,8 @@ export class ParkedReads {
       senders,
       needsNewest,
       settles,
+      isAsking: isStrict || !isLeased,
+      missesLocks: false,
     };
     this.#parked.push(parked);
     if (isStrict || barrier !== 'acknowledged') this.#lastAsked = parked;
@@ -197,6 +207,7 @@ export class ParkedReads {
     for (const parked of this.#parked) {
       parked.number = this.#number;
       parked.neededMs = 0;
+      parked.isAsking = true;
     }
     this.#lastAsked = this.#parked.at(-1);
     ask(this.#number, true);
@@ -215,6 +226,12 @@ export class ParkedReads {
   }
 
   allow(allowed: ReadsAllowed): void {
+    for (const parked of this.#parked) {
+      if (isAfter(parked.number, allowed.number)) break;
+      parked.missesLocks ||=
+        parked.isAsking && parked.senders.some(({ readsStale }) => !readsStale) && this.#options.areLocksElsewhere();
+      parked.isAsking = false;
+    }
     this.#allowed.push(allowed);
     this.#poll();
   }
@@ -276,7 +293,7 @@ export class ParkedReads {
         return;
       }
       if (isCaughtUp) this.#confirmed = { arrival: first.arrival, earlierWrites: first.earlierWrites, atMs: now() };
-      this.#releaseFirst(error);
+      this.#releaseFirst(error ?? (first.missesLocks ? REPLACED : undefined));
     }
   }
 

@@ -137,11 +137,18 @@ export class NodeLocks {
     return this.#server.replication()?.status?.role === 'leader';
   }
 
-  /** Whether split units may be at work in this group, which has another leader. */
-  get areElsewhere(): boolean {
+  /** The term in which this node leads. Undefined also if another may have been elected without its knowing. */
+  get certainTerm(): number | undefined {
+    const log = this.#server.replication();
+    return log?.status?.role === 'leader' && log.lane.leadsForCertain ? log.status.term : undefined;
+  }
+
+  /** Whether split units may be at work in this group under another leader. An election closes a holder's connection. */
+  mayBeElsewhere(connection?: Connection): boolean {
     const { config, gate } = this.#server;
     const maySplit = this.#routes.table.isDivided && config.current.clusterCrossSlot === 'split';
-    return maySplit && !this.leads && gate.downError === undefined;
+    if (!maySplit || gate.downError !== undefined || this.certainTerm !== undefined) return false;
+    return connection === undefined || !this.#granted.isHolder(connection);
   }
 
   /**
@@ -149,10 +156,10 @@ export class NodeLocks {
    * predecessor.
    */
   get knowsWrites(): boolean {
-    const status = this.#server.replication()?.status;
-    if (status?.role !== 'leader') return false;
-    if (status.term !== this.#term) this.#routes.table.markAllWritten();
-    this.#term = status.term;
+    const term = this.certainTerm;
+    if (term === undefined) return false;
+    if (term !== this.#term) this.#routes.table.markAllWritten();
+    this.#term = term;
     return true;
   }
 

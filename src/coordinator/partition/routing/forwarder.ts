@@ -47,7 +47,7 @@ const GROUP = commandId('group');
 interface Locks {
   binds(connection: Connection): boolean;
   readonly knowsWrites: boolean;
-  readonly areElsewhere: boolean;
+  mayBeElsewhere(connection?: Connection): boolean;
 }
 
 export class Forwarder implements Forwarding, BundleHost {
@@ -116,8 +116,8 @@ export class Forwarder implements Forwarding, BundleHost {
     return bundles;
   }
 
-  get missesLocks(): boolean {
-    return this.#locks()?.areElsewhere === true;
+  missesLocks(connection?: Connection): boolean {
+    return this.#locks()?.mayBeElsewhere(connection) === true;
   }
 
   maySendMore(connection: Connection): boolean {

@@ -79,8 +79,8 @@ async function scatter(
 ): Promise<{ replies: Received[]; isQuiet: boolean }> {
   const quietMs = Math.min(QUIET_MIN_MS + Math.ceil(2 * slowestMs), QUIET_MAX_MS);
   const own = shares.find(({ group }) => group === here.group);
-  // A follower knows nothing of locks. On a leader, this share begins before any other, and meets none.
-  const isOwnQuiet = own === undefined || (routing.locks as NodeLocks).leads;
+  const locks = routing.locks as NodeLocks;
+  const term = locks.certainTerm;
   const outgoing = shares
     .filter((share) => share !== own)
     .map(({ group, args }) => groupRequest(group, [['group|quiet', [quietMs, ...args]]], false));
@@ -89,6 +89,8 @@ async function scatter(
   const [others, reply] = await routing.singles.scatter(connection, outgoing, runOwn);
   const ms = monotonic() - sentAt;
   slowestMs = Math.max(Math.min(ms, QUIET_MAX_MS), DECAY * slowestMs);
+  // This share has begun before any other, and so before each later holder, unless another leader has granted that.
+  const isOwnQuiet = own === undefined || (term !== undefined && term === locks.certainTerm);
   const isRefused = others.some((one) => errorOf(one) !== undefined && !isDown(one));
   const replies = own === undefined ? others : others.toSpliced(shares.indexOf(own), 0, reply as Received);
   // The groups count in whole milliseconds.

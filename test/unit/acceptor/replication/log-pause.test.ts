@@ -36,6 +36,7 @@ async function setUp(dispatch: 'direct' | 'ring') {
     admit: () => 0,
     release: () => {},
     missesLocks: () => false,
+    areLocksElsewhere: () => false,
     ...{ post: unused, fail: unused, refused: unused, waitForRoom: unused, failInternal: unused },
     engine,
     ports,
