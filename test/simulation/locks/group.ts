@@ -170,10 +170,12 @@ export class Member {
   #forward(proposal: Proposal): void {
     const { group } = this;
     const { leader } = group;
-    const append = () =>
-      group.leader === leader ? group.append(proposal) : this.#tell(() => this.#pending.push(proposal));
+    const keep = () => this.#tell(() => this.#pending.push(proposal));
+    const append = () => (group.leader === leader ? group.append(proposal) : keep());
     leader.machine.setTimer(group.world.random.between(1, group.world.random.pick([3, 40])), () => {
-      if (group.world.canary === 'followers-ignore-the-permit') append();
+      // It had yet to learn of its own election.
+      if (leader === this) keep();
+      else if (group.world.canary === 'followers-ignore-the-permit') append();
       else leader.#permit.withoutLocks(append);
       leader.#round();
     });

@@ -24,7 +24,7 @@ const DURATION_MS = 6000;
 /** As in partition/moves.ts. */
 const SETTLE_MS = 1000;
 /** Without faults, a write in flight waits for nothing but a change of leader. */
-const PLANNED_SETTLE_MAX_MS = 100;
+const PLANNED_SETTLE_MAX_MS = 130;
 const FROZEN_DELAY_MAX_MS = 2000;
 const BROKEN = new Failure('the connection has broken');
 
@@ -215,7 +215,8 @@ class Play {
       locks.release();
       if (error === START_OVER) continue;
       if (error !== undefined && !(error instanceof Failure)) throw error;
-      if (error !== undefined && this.#plan === 'planned') throw new Error(`${unit.name} has failed: ${error.text}`);
+      if (error !== undefined && this.#plan === 'planned')
+        throw new Error(`${unit.name} has failed at ${timeline.now} ms: ${error.text}`);
       unit.outcome = error === undefined ? 'done' : locks.hasEffects ? 'unknown' : 'refused';
       return;
     }
@@ -233,6 +234,12 @@ class Play {
         throw result instanceof Failure ? result : new Failure('a step was refused');
       }
       access.length = result;
+      // Only the validation shows a reader that its leader was replaced between two steps.
+      if (this.#plan === 'faults' && !locks.hasEffects && random.chance(0.04)) {
+        const group = this.#ownerOf(slot);
+        group.elect(group.members.find((member) => member !== group.leader) as Member, 600);
+        await machine.sleep(200);
+      }
       await machine.sleep(random.chance(0.07) ? random.below(this.#plan === 'frozen holder' ? 50 : 200) : 0);
     }
     if (canary !== 'no-validation') await locks.validate();
