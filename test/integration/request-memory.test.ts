@@ -1,5 +1,6 @@
 /** The memory that a huge request or reply has taken returns to the system, and the server works on in its new memories. */
 import { mkdtempSync, rmSync } from 'node:fs';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -46,6 +47,13 @@ const WAYS: Readonly<Record<string, (started: Started) => Promise<void>>> = {
   'many arguments and a long reply': async ({ client }) => {
     expect(await client.callWith(['RPUSH', 'huge', ...PIECES])).toBe(PIECES.length);
     expect(await client.call('LRANGE', 'huge', 0, -1)).toHaveLength(PIECES.length);
+  },
+  'a long reply that is not read': async ({ server, client }) => {
+    expect(await client.callWith(['RPUSH', 'huge', ...PIECES])).toBe(PIECES.length);
+    const stalled = connect(server.port, '127.0.0.1');
+    stalled.write(request('LRANGE', 'huge', 0, -1));
+    await waitFor(async () => /omem=\d{9}/.test(String(await client.call('CLIENT', 'LIST'))));
+    stalled.destroy();
   },
   'a transaction': async ({ client }) => {
     const pushes = PIECES.map((piece) => request('RPUSH', 'huge', piece));

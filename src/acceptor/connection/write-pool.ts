@@ -7,6 +7,7 @@
  */
 
 import type { OutputSocket } from '../../base/socket/client-socket.js';
+import { IS_CURRENT_NODE } from '../../base/system/runtime.js';
 import { copyBytes, copyWords, WORDS_MOST } from '../../shards/wasm/copy.js';
 
 const SLAB_SIZE = 1024 * 1024;
@@ -14,6 +15,8 @@ const SLAB_SIZE = 1024 * 1024;
 export const WRITE_MAX = SLAB_SIZE / 4;
 /** Maximum number of free slabs to keep. */
 const FREE_MAX = 32;
+/** More busy slabs than this are a backlog. */
+const BACKLOG_SLABS = 8;
 const NOTHING = Buffer.alloc(0);
 const NO_WORDS = new BigInt64Array(0);
 
@@ -36,7 +39,7 @@ interface Slab {
 }
 
 export class WritePool {
-  #slab = this.#newSlab();
+  #slab = this.#newSlab(false);
   readonly #free: Slab[] = [];
   /** Number of full slabs that sockets still need. */
   #busy = 0;
@@ -103,7 +106,7 @@ export class WritePool {
     if (slab.writes === 0) slab.used = 0;
     if (slab.used + length > SLAB_SIZE) {
       this.#busy++;
-      slab = this.#free.pop() ?? this.#newSlab();
+      slab = this.#free.pop() ?? this.#newSlab(IS_CURRENT_NODE && this.#busy > BACKLOG_SLABS);
       slab.used = 0;
       this.#slab = slab;
       this.#spare = Math.min(this.#spare, this.#free.length);
@@ -136,11 +139,17 @@ export class WritePool {
     return made;
   }
 
-  #newSlab(): Slab {
-    const bytes = Buffer.allocUnsafeSlow(SLAB_SIZE);
+  /**
+   * The C allocator keeps the memory of many freed slabs. A resizable buffer returns to the system, but its views are
+   * slower.
+   */
+  #newSlab(isForBacklog: boolean): Slab {
+    const bytes = isForBacklog
+      ? Buffer.from(new ArrayBuffer(SLAB_SIZE, { maxByteLength: SLAB_SIZE }), 0, SLAB_SIZE)
+      : Buffer.allocUnsafeSlow(SLAB_SIZE);
     const slab: Slab = {
       bytes,
-      words: new BigInt64Array(bytes.buffer),
+      words: new BigInt64Array(bytes.buffer, 0, SLAB_SIZE / 8),
       prefixes: new Array(WORDS_MOST + 1).fill(undefined),
       used: 0,
       writes: 0,
@@ -157,6 +166,8 @@ export class WritePool {
   trim(): void {
     this.#free.splice(0, this.#spare);
     this.#spare = this.#free.length;
+    if (this.#slab.writes === 0 && (this.#slab.bytes.buffer as ArrayBuffer).resizable)
+      this.#slab = this.#newSlab(false);
     // The source may be the memory that a shard has left.
     this.#source = NOTHING;
     this.#sourceWords = NO_WORDS;
