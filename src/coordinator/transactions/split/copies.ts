@@ -103,12 +103,8 @@ export async function dumpSmall(ask: Ask, database: number, keys: readonly strin
   }
   const chosen = keys.filter((key) => known.has(`${database} ${key}`));
   const dumps = new Map<string, Uint8Array | null>();
-  for (const [i, reply] of (
-    await ask(
-      chosen.map((key) => request('dump', key)),
-      false,
-    )
-  ).entries()) {
+  const requests = chosen.map((key) => request('dump', key));
+  for (const [i, reply] of (await ask(requests, false)).entries()) {
     const key = chosen[i] as string;
     const dump = reply instanceof Failure || bytesOf(reply) > SMALL_BYTES ? undefined : atOnce(decodeReply(reply));
     // A copy of its own size, because a thread would get a copy of the whole pool.

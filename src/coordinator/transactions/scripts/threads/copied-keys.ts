@@ -90,7 +90,7 @@ export class CopiedKeys {
     const session =
       this.#session ??
       new Session(
-        [privateShard(this.#module, MEMORY_BYTES / PAGE, 0)],
+        [privateShard(this.#module, MEMORY_BYTES / PAGE, MEMORY_BYTES)],
         soleOwner(() => {}),
       );
     this.#session = session;
@@ -110,7 +110,10 @@ export class CopiedKeys {
     if (this.#calls > BREAK_EVEN_CALLS) this.#gaining.add(name);
     else this.#gaining.delete(name);
     if (this.#state !== 'copied') return;
-    for (const key of this.#run.keys) this.#session?.call(named('del'), [key], 0);
-    this.#session?.end();
+    const session = this.#session as Session;
+    for (const key of this.#run.keys) session.call(named('del'), [key], 0);
+    session.end();
+    // A deleted collection may be freed only here.
+    for (const { exports } of session.engines) while (exports.housekeep() !== 0);
   }
 }
