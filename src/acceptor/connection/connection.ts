@@ -488,7 +488,7 @@ class ClientConnection {
     if (!this.closed && (!this.isWaiting || this.#watches !== 0)) this.socket.resume();
   }
 
-  /** Its client may be gone, so it must not be given an element to take. An in-process one that has ended still reads. */
+  /** Whether a remote client has closed its sending side. It may be gone, so no blocking pop may take an element for it. */
   get hasHungUp(): boolean {
     return this.ended && this.socket.inProcess !== true;
   }

@@ -143,7 +143,10 @@ export class NodeLocks {
     return log?.status?.role === 'leader' && log.lane.leadsForCertain ? log.status.term : undefined;
   }
 
-  /** Whether split units may be at work in this group under another leader. An election closes a holder's connection. */
+  /**
+   * Whether split units may be at work in this group under another leader. False for the connection of a holder here,
+   * which is closed if this node is replaced.
+   */
   mayBeElsewhere(connection?: Connection): boolean {
     const { config, gate } = this.#server;
     const maySplit = this.#routes.table.isDivided && config.current.clusterCrossSlot === 'split';

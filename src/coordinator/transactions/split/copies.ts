@@ -89,19 +89,19 @@ export async function dumpSmall(ask: Ask, database: number, keys: readonly strin
     const bytes = Buffer.from(key, 'latin1');
     return [bytes, [name, [bytes]]];
   };
+  const nameOf = (key: string): string => `${database} ${key}`;
   if (monotonic() > small.until) Object.assign(small, { keys: new Set(), until: monotonic() + SMALL_FOR_MS });
   const known = small.keys;
-  const unknown = keys.filter((key) => !known.has(`${database} ${key}`));
+  const unknown = keys.filter((key) => !known.has(nameOf(key)));
   const facts = await ask(
     unknown.flatMap((key) => [request('type', key), request('memory|usage', key)]),
     false,
   );
   for (const [i, key] of unknown.entries()) {
     const [type, size] = facts.slice(2 * i) as [Received, Received];
-    if (SMALL_TYPES.some((name) => begins(type, name)) && (integerOf(size) ?? 0) < SMALL_BYTES)
-      known.add(`${database} ${key}`);
+    if (SMALL_TYPES.some((name) => begins(type, name)) && (integerOf(size) ?? 0) < SMALL_BYTES) known.add(nameOf(key));
   }
-  const chosen = keys.filter((key) => known.has(`${database} ${key}`));
+  const chosen = keys.filter((key) => known.has(nameOf(key)));
   const dumps = new Map<string, Uint8Array | null>();
   const requests = chosen.map((key) => request('dump', key));
   for (const [i, reply] of (await ask(requests, false)).entries()) {
@@ -109,7 +109,7 @@ export async function dumpSmall(ask: Ask, database: number, keys: readonly strin
     const dump = reply instanceof Failure || bytesOf(reply) > SMALL_BYTES ? undefined : atOnce(decodeReply(reply));
     // A copy of its own size, because a thread would get a copy of the whole pool.
     if (dump === null || dump instanceof Uint8Array) dumps.set(key, dump && new Uint8Array(dump));
-    else known.delete(`${database} ${key}`);
+    else known.delete(nameOf(key));
   }
   return dumps;
 }

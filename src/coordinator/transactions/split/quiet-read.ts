@@ -89,7 +89,7 @@ async function scatter(
   const [others, reply] = await routing.singles.scatter(connection, outgoing, runOwn);
   const ms = monotonic() - sentAt;
   slowestMs = Math.max(Math.min(ms, QUIET_MAX_MS), DECAY * slowestMs);
-  // This share has begun before any other, and so before each later holder, unless another leader has granted that.
+  // This node's share began first, so it saw no later holder's writes, provided that this node has led throughout.
   const isOwnQuiet = own === undefined || (term !== undefined && term === locks.certainTerm);
   const isRefused = others.some((one) => errorOf(one) !== undefined && !isDown(one));
   const replies = own === undefined ? others : others.toSpliced(shares.indexOf(own), 0, reply as Received);

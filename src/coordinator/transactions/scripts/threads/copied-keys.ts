@@ -42,7 +42,10 @@ export class CopiedKeys {
   readonly #gaining = new Set<string>();
   #session: Session | undefined;
   #run!: ScriptRun;
-  /** - due: the first call that could use a copy fetches them all. */
+  /**
+   * - counting: this run has no copies, and only counts the calls that they would answer.
+   * - due: the first call that could use a copy fetches them all.
+   */
   #state: 'counting' | 'due' | 'copied' = 'counting';
   /** The keys whose copies are true, or would be. */
   #keys = new Set<string>();
