@@ -129,6 +129,11 @@ const NOT_ON_COPIES = [
   ...[`RPUSH #3 ${'.'.repeat(5000)}`, `HSET #1 ? ${'.'.repeat(70_000)}`],
 ];
 
+async function dumpsOf(nodes: readonly ClusterNode[]): Promise<number> {
+  const stats = await Promise.all(nodes.map((node) => infoField(node, 'commandstats', 'cmdstat_dump')));
+  return stats.reduce((sum, text) => sum + Number(/calls=(\d+)/.exec(text)?.[1] ?? 0), 0);
+}
+
 it('a script of many calls on small keys gets the same replies from their copies', { timeout: 600_000 }, async () => {
   const nodes = await startNodes('memory', 3, 1, 1);
   const clients = [await RawClient.open((await servers.start()).port), await (nodes[0] as ClusterNode).open()];
@@ -145,8 +150,46 @@ it('a script of many calls on small keys gets the same replies from their copies
     const requests = random.chance(0.2) ? [['MULTI'], ['HSET', 'a', 1, 1], script, ['EXEC']] : [script];
     await compare(clients, [...reset, ...requests, ...state.map((words) => words.split(' '))]);
   }
-  const stats = await Promise.all(nodes.map((node) => infoField(node, 'commandstats', 'cmdstat_dump')));
-  expect(stats.reduce((sum, text) => sum + Number(/calls=(\d+)/.exec(text)?.[1] ?? 0), 0)).toBeGreaterThan(rounds);
+  expect(await dumpsOf(nodes)).toBeGreaterThan(rounds);
+});
+
+it.runIf(IS_THOROUGH).each([
+  { storage: 'disk', count: 2, replicas: 2, shards: 2 },
+  { storage: 'memory', count: 3, replicas: 1, shards: 1 },
+])('so do concurrent ones while slots move, in $storage with $replicas copies', { timeout: 600_000 }, async (shape) => {
+  const nodes = await startNodes(shape.storage, shape.count, shape.replicas, shape.shards);
+  // Each script takes a number from the last key, which gives their serial order.
+  const keys = ['a', 'b', 'c', 'd', 'e', 'order'];
+  const others = NOT_ON_COPIES.filter((call) => call.includes('#'));
+  const runs: { script: Word[]; reply: unknown }[] = [];
+  let [moves, isOver] = [0, false];
+  const move = async (random: Random) => {
+    while (!isOver) moves += Number(await moveSome(nodes, keys.map(binOfKey), random));
+  };
+  const run = async (node: ClusterNode, i: number) => {
+    const [client, random] = [await node.open(), new Random(100 * SEED + i)];
+    onTestFinished(() => client.close());
+    const drawCall = () =>
+      random.pick(random.chance(0.06) ? others : ON_COPIES).replaceAll('?', () => `${random.between(1, 4)}`);
+    while (!isOver && (runs.length < sized(100) || moves < 2)) {
+      const calls = ['HINCRBY #6 last 1', ...Array.from({ length: 20 }, drawCall)];
+      const script = ['EVAL', CALLS, keys.length, ...keys, 2, ...calls];
+      const reply = await client.call(...script);
+      expect(reply, REPLAY).toBeInstanceOf(Array);
+      runs[(reply as [number])[0] - 1] = { script, reply };
+    }
+  };
+  const moving = move(new Random(SEED));
+  try {
+    await Promise.all(nodes.map(run));
+  } finally {
+    isOver = true;
+    await moving;
+  }
+  const single = await RawClient.open((await servers.start()).port);
+  onTestFinished(() => single.close());
+  for (const { script, reply } of runs) expect(reply, REPLAY).toEqual(await single.call(...script));
+  expect(await dumpsOf(nodes)).toBeGreaterThan(runs.length / 2);
 });
 
 it.runIf(IS_THOROUGH)('gives no internal error to several such clients at once', { timeout: 600_000 }, async () => {
