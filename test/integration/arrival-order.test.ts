@@ -114,6 +114,21 @@ describe.each(MODES)('with %j', (mode) => {
     }
   });
 
+  it.runIf(!hasLog)('keeps the place of a waiter if a long script ends before a later one knows its keys', async () => {
+    const { units, locks, blocking, dispatcher } = s.server.parts;
+    await reset();
+    const long = send(racers.client(0), [['EVAL', `for i = 1, 5e7 do end ${PUSH}`, 1, 'list', 'a']]);
+    await Promise.race([long, waitFor(() => s.server.parts.ports.some((port) => port.isLongLocked))]);
+    const waiter = send(racers.client(1), WRITES.EVAL?.('b') ?? []);
+    await nextTurn();
+    // The next script needs a lock round, which comes only after the long one.
+    vi.spyOn(dispatcher.order, 'review').mockImplementation(() => {});
+    vi.spyOn(blocking, 'hasReadyKeys', 'get').mockReturnValueOnce(true);
+    vi.spyOn(locks, 'runLater').mockImplementationOnce(() => void long.then(() => locks.runLater(units)));
+    await Promise.all([waiter, send(racers.client(2), WRITES['EVAL without keys']?.('c') ?? [])]);
+    expect(await send(control, [['LRANGE', 'list', 0, -1]])).toEqual(['a', 'b', 'c']);
+  });
+
   // A large reply has the same effect on later runs as a few milliseconds of run time.
   it.each([
     ['short', '', ''],

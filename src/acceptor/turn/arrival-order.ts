@@ -90,6 +90,16 @@ export class ArrivalOrder {
     if (this.#waiting.size === 1) this.#schedule();
   }
 
+  /** Resolves when the requests that have been read so far are placed. */
+  whenPlaced(): Promise<void> {
+    return new Promise((resolve) =>
+      this.wait(() => {
+        if (this.isAllPlaced) resolve();
+        return this.isAllPlaced;
+      }),
+    );
+  }
+
   /** Like `wait`, for input that `admits` has just refused. */
   waitFirst(waiter: Waiter): void {
     this.#waiting.unshift(waiter);

@@ -111,6 +111,9 @@ export class Runs {
     // The shards stay locked meanwhile, so that the notes of later commands follow these.
     const publishing = execution.hasResults ? slices.run(execution.publish()) : undefined;
     if (publishing instanceof Promise) await publishing;
+    // A script that has arrived meanwhile may have yet to learn that it needs these shards, and would overtake their
+    // waiters. With a log, an unplaced request may be waiting for these shards to apply it.
+    if (dispatcher.log === undefined && !dispatcher.order.isAllPlaced) await dispatcher.order.whenPlaced();
     for (const port of ports) {
       port.committed.isBypassed = false;
       port.unlock();
