@@ -17,7 +17,6 @@ export function parkedReads(options: Partial<ParkedReadsOptions> = {}): ParkedRe
     now: () => 0,
     arrivalOf: (connection) => connection?.lastRead ?? 0,
     earlierWrites: () => 0,
-    areLocksElsewhere: () => false,
     runCommitted: () => {},
     ...options,
   });

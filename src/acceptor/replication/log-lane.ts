@@ -48,6 +48,7 @@ import type { FailBatch } from './fail-batch.js';
 import { copyArguments } from './frame-copy.js';
 import type { LogEnd } from './log-end.js';
 import { Proposals } from './proposals.js';
+import { BegunReads, type BegunReadsOptions } from './reads/begun-reads.js';
 import { EarlierWrites } from './reads/earlier-writes.js';
 import { LeasedReads } from './reads/leased-reads.js';
 import { LogPause } from './reads/log-pause.js';
@@ -62,7 +63,7 @@ const SLOWEST_POLL_MS = 50;
  */
 const READS_ALONG_MAX = 128;
 
-export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf' | 'areLocksElsewhere'> {
+export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf'>, Pick<BegunReadsOptions, 'units'> {
   /** The acceptor's engine. */
   readonly engine: Engine;
   readonly ports: readonly ShardPort[];
@@ -106,6 +107,7 @@ export class LogLane implements LogRoute {
   readonly reads: ParkedReads;
   readonly leased: LeasedReads;
   readonly pause: LogPause;
+  readonly begun: BegunReads;
   readonly end: LogEnd;
   /** The commit rings have batches that no thread has been woken for. */
   #hasCommitted = false;
@@ -145,6 +147,7 @@ export class LogLane implements LogRoute {
       publish: () => this.proposals.publish(),
     });
     this.pause = new LogPause(options);
+    this.begun = new BegunReads({ ...options, pause: this.pause });
     this.leased = new LeasedReads({ ...options, safeTime });
     this.#stagedReads = new StagedReads({ ...options, leased: this.leased, parked: this.reads, pause: this.pause });
   }
@@ -221,6 +224,15 @@ export class LogLane implements LogRoute {
   /** Whether its reads of keys must go through the log, where the leader keeps them clear of its slot locks. */
   logsReads(connection: Connection): boolean {
     return this.#options.missesLocks(connection) && !connection.readsStale;
+  }
+
+  /** On a former leader: resolves when the entries of its successor, which has other slot locks, may be applied. */
+  async yieldToSuccessor(): Promise<void> {
+    // The reads that were parked under the lease are allowed in the next turn, and wait only for the shards.
+    await nextTurn();
+    while (this.reads.hasAllowed) await after(CATCH_UP_POLL_MS);
+    this.reads.noteSuccessor((sender) => this.logsReads(sender));
+    await this.begun.letPass();
   }
 
   waitsForPause(connection: Connection): boolean {

@@ -21,6 +21,7 @@ import type {
   PermitStep,
   ReservationAction,
   ReservationNews,
+  TermNext,
   ToConsensus,
   UnitsNext,
   WaitResult,
@@ -42,7 +43,7 @@ import { batchFailer } from './fail-batch.js';
 import type { LocalChangesOptions } from './local-changes.js';
 import { type ChangeOptions, LocalChanges } from './local-changes.js';
 import { LogEnd } from './log-end.js';
-import { LogLane } from './log-lane.js';
+import { LogLane, type LogLaneOptions } from './log-lane.js';
 import { Admission } from './memory/admission.js';
 import { Evictor } from './memory/evictor.js';
 import { SharedReads } from './memory/shared-reads.js';
@@ -84,6 +85,7 @@ export interface ReplicationOptions {
     noteRunning(lasts: RunLasts): void;
     readonly leader: { start(wanted: RunWanted): Promise<void>; cancel(): void };
   };
+  readonly unloggedUnits: LogLaneOptions['units'];
   /** Ends the requests that other groups have forwarded. `withdraw` fails all proposals so far. */
   readonly endForwarded: (withdraw: () => void) => Promise<void>;
   /** Adopts the cluster's genesis. */
@@ -108,6 +110,8 @@ export class Replication {
   readonly #results = new Map<number, (result: unknown) => void>();
   #nextNumber = 1;
   #hasEnded = false;
+  /** The last term in which this node has led, until it applies the entries of a later one. Otherwise 0. */
+  #ledTerm = 0;
   /** The consensus thread's latest status report. */
   status: ConsensusStatus | undefined;
   /** 40 hexadecimal digits; '' before it is known. */
@@ -137,7 +141,7 @@ export class Replication {
       isAlone: options.isAlone,
       refusesWrites: () => server.gate.writeRefusal !== undefined,
       missesLocks: (connection) => dispatcher.forwarding?.missesLocks(connection) === true,
-      areLocksElsewhere: () => this.status?.role !== 'leader' && dispatcher.forwarding?.missesLocks() === true,
+      units: options.unloggedUnits,
       slices: server.slices,
       now: server.now,
       // In a partitioned cluster, an earlier request of the same read may have written here through another node.
@@ -332,9 +336,12 @@ export class Replication {
     return this.#barrier(true);
   }
 
-  /** Like `confirmed`, for a client's read, which `cluster-allow-reads-when-down` lets pass on a node that is down. */
-  readable(): Promise<void> {
-    return this.#barrier(false);
+  /**
+   * Like `confirmed`, for a client's read, which `cluster-allow-reads-when-down` lets pass on a node that is down. Name
+   * the `reader` if slot locks apply to the read: it then fails if this node is replaced as the leader meanwhile.
+   */
+  readable(reader?: Connection): Promise<void> {
+    return this.#barrier(false, true, reader);
   }
 
   /** Like `readable`, for state that no script writes, such as functions and index definitions. */
@@ -342,13 +349,13 @@ export class Replication {
     return this.#barrier(false, false);
   }
 
-  async #barrier(needsNewest: boolean, readsKeys = true): Promise<void> {
+  async #barrier(needsNewest: boolean, readsKeys = true, reader?: Connection): Promise<void> {
     const { lane } = this;
     const { units } = this.#options;
     const error = readsKeys && units.holdsReads ? await units.whenPlaced() : undefined;
     if (error !== undefined) throw new Error(error);
     if (lane.isCurrent() || (!needsNewest && lane.leased.coversAll() && lane.reads.isEmpty)) return;
-    const confirmed = lane.reads.wait(needsNewest, lane.readBarrier());
+    const confirmed = lane.reads.wait(needsNewest, lane.readBarrier(), reader);
     lane.proposals.publish();
     await confirmed;
   }
@@ -440,6 +447,14 @@ export class Replication {
     post({ type: 'local-done', index });
   }
 
+  async #beginTerm({ index, term }: TermNext): Promise<void> {
+    const { server, post } = this.#options;
+    const wasReplaced = this.#ledTerm !== 0 && this.#ledTerm !== term;
+    if (this.#ledTerm < term) this.#ledTerm = 0;
+    if (wasReplaced && server.dispatcher.forwarding !== undefined) await this.lane.yieldToSuccessor();
+    post({ type: 'local-done', index });
+  }
+
   #failedToApply(error: Error): void {
     this.#options.server.log.bug('an entry of the log could not be applied', error);
     this.#options.fatal(error.message);
@@ -502,8 +517,12 @@ export class Replication {
       case 'level':
         void this.#raiseLevel(message);
         break;
+      case 'term':
+        void this.#beginTerm(message);
+        break;
       case 'status':
         this.status = message;
+        if (message.role === 'leader') this.#ledTerm = message.term;
         this.#noteLog(message.logError !== '');
         this.availability.take(message);
         this.admission.noteMembers(message);

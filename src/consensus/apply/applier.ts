@@ -8,7 +8,7 @@
 
 import type { CommitLock } from '../../rings/commit-lock.js';
 import type { Mark } from '../../rings/messages/commit.js';
-import type { Genesis, LevelNext, LocalNext, UnitsEntry, UnitsNext } from '../../rings/messages/consensus.js';
+import type { Genesis, LevelNext, LocalNext, TermNext, UnitsEntry, UnitsNext } from '../../rings/messages/consensus.js';
 import { readGenesis } from '../../rings/messages/genesis.js';
 import {
   ENTRY_FORMAT,
@@ -31,7 +31,7 @@ import {
 import { stringMaxOf } from '../../rings/messages/string-max.js';
 import { ownBytes, STEP_BYTES } from '../own-bytes.js';
 import type { Entry } from '../raft/entry.js';
-import { ENTRY_COMMANDS } from '../raft/entry.js';
+import { ENTRY_COMMANDS, ENTRY_EMPTY } from '../raft/entry.js';
 import { type Acceptors, applyAcceptors } from './acceptors.js';
 import type { Origins } from './origins.js';
 import type { Rerouter, Rerouting } from './rerouter.js';
@@ -48,7 +48,7 @@ const UNITS_BYTES = 64 * 1024;
 /** The largest entry of another kind that may go with them. */
 const JOINED_BYTES = 8 * 1024;
 
-type MainWork = LocalNext | LevelNext | UnitsNext;
+type MainWork = LocalNext | LevelNext | TermNext | UnitsNext;
 
 export interface ApplierOptions {
   readonly shards: readonly ShardCommits[];
@@ -233,6 +233,11 @@ export class Applier {
     if (index !== this.index + 1) throw new Error(`entry ${index} of the log comes behind entry ${this.index}`);
     this.bytes += data.byteLength;
     this.budget -= data.byteLength;
+    // A leader begins its term with an empty entry. Reads of its predecessor may have to end first.
+    if (entry.kind === ENTRY_EMPTY && this.#options.isStarting?.() === false) {
+      this.#waitFor({ type: 'term', index, term: entry.term });
+      return;
+    }
     if (entry.kind !== ENTRY_COMMANDS) {
       this.index = index;
       return;

@@ -6,7 +6,7 @@
  */
 import type { DeposalStep } from '../../rings/messages/consensus.js';
 import { NO_DISK_ROOM } from '../../rings/messages/log-entry.js';
-import { TROUBLES, type Trouble } from '../../rings/messages/trouble.js';
+import { REPLACED, TROUBLES, type Trouble } from '../../rings/messages/trouble.js';
 import type { Compaction } from '../compaction/compaction.js';
 import type { SnapshotKeeper } from '../compaction/parts.js';
 import type { DriverSettings, LogParts } from '../driver-parts.js';
@@ -174,7 +174,7 @@ export class ProposalRouter {
   /** Takes the acceptor's response to this node's loss of the leadership (deposal.ts). */
   takeDeposal({ step }: DeposalStep): void {
     if (step === 'resume') this.deposal.open--;
-    else this.#expireBefore(Number.POSITIVE_INFINITY, () => 'TRYAGAIN this node was replaced as the leader');
+    else this.#expireBefore(Number.POSITIVE_INFINITY, () => REPLACED);
   }
 
   #expireBefore(before: number, reason: () => string): void {

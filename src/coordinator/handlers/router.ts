@@ -492,13 +492,12 @@ export class CommandRouter<Parts extends RouterParts>
     if (writes) return this.#afterServing(replication.change(context, goOn));
     // A read keeps its place behind the connection's writes by going along with them.
     if (connection.isInLog && !connection.isDoneHere) return replication.change(context, goOn);
-    if (replication.isCurrentFor(connection)) return this.#spread(context);
+    const read = (): Answer | Promise<Answer> => replication.lane.begun.note(this.#spread(context));
+    if (replication.isCurrentFor(connection)) return read();
     // A READONLY client's MGET comes this way while the node is down.
-    if (this.#server.gate.downError !== undefined && replication.lane.mayRead(connection)) return this.#spread(context);
-    return replication.readable().then(
-      () => this.#spread(context),
-      (error: Error) => new Failure(error.message),
-    );
+    if (this.#server.gate.downError !== undefined && replication.lane.mayRead(connection)) return read();
+    const reader = hasKeys(command) ? connection : undefined;
+    return replication.readable(reader).then(read, (error: Error) => new Failure(error.message));
   };
 
   /** SWAPDB, FLUSHALL and XGROUP can end waits too. */

@@ -6,11 +6,15 @@ import { Failure } from '../../rings/messages/value.js';
 import type { ClusterParts } from '../topology/parts.js';
 
 /** With a log, waits until this node has all acknowledged writes. Undefined if there is no need. */
-export function readBarrier(server: ClusterParts, connection: Connection): Promise<Failure | undefined> | undefined {
+export function readBarrier(
+  server: ClusterParts,
+  connection: Connection,
+  obeysLocks = false,
+): Promise<Failure | undefined> | undefined {
   const log = server.replication();
   if (log === undefined || log.mayRead(connection)) return undefined;
   if (server.cluster.isEnabled && log.lane.reads.acceptsStale(connection)) return undefined;
-  return log.readable().then(
+  return log.readable(obeysLocks ? connection : undefined).then(
     () => undefined,
     (error: Error) => new Failure(error.message),
   );

@@ -188,6 +188,7 @@ export class Durability {
       // A spread would evaluate the lazy `args` and `words`.
       handler: (change) => localChange(Object.assign(change, { server })),
       units: server.loggedUnits,
+      unloggedUnits: () => server.units.unlogged(),
       endForwarded: (withdraw) => server.routing.incoming.endAll(withdraw),
       genesis: (genesis) => {
         for (const { exports } of engines) exports.setHashKey(...genesis.hashKey);

@@ -50,6 +50,13 @@ export interface UnitsNext {
   readonly data: Uint8Array;
 }
 
+/** Like LocalNext, for the first entry of a term. */
+export interface TermNext {
+  readonly type: 'term';
+  readonly index: number;
+  readonly term: number;
+}
+
 /** Like LocalNext, for an entry that raises the feature level. */
 export interface LevelNext {
   readonly type: 'level';
@@ -226,6 +233,7 @@ export type FromConsensus =
   | LocalNext
   | UnitsNext
   | LevelNext
+  | TermNext
   | SnapshotWanted
   | FirstSnapshotWanted
   | CutMade

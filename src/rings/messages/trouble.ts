@@ -74,3 +74,5 @@ export function failureTimes(options: {
     patienceMs: Math.max(PATIENCE_MS, ELECTIONS_TICKS * tickMs),
   };
 }
+
+export const REPLACED = 'TRYAGAIN this node was replaced as the leader';

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { ESCALATION_LOCK, lockOfKey } from '../../../src/coordinator/partition/locks/lock-id.js';
 import { encodeCall } from '../../../src/coordinator/partition/locks/lock-protocol.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
@@ -207,6 +207,54 @@ it('shows none to a read at a leader that has yet to hear of its successor', { t
   await writer.call('SET', KEY, 'whole');
   unlock(writer);
   expect(await read).toMatch(/^(whole$|-CLUSTERDOWN |-TRYAGAIN )/);
+});
+
+describe('shows none to a read that has begun to wait for a busy shard', { timeout: 180_000 }, () => {
+  const GET = "return redis.call('GET', KEYS[1])";
+  const READS: Word[][][] = [
+    [['GET', KEY]],
+    [['MGET', KEY, `${KEY}:a`, `${KEY}:b`]],
+    [['EVAL_RO', GET, 1, KEY]],
+    transaction(['GET', KEY]),
+  ];
+  /** Each keeps the shard busy for longer than a holder takes to write. */
+  const LOADS: Record<string, Word[][]> = {
+    'a pipeline': Array.from({ length: 2000 }, () => ['BITCOUNT', `${KEY}:bits`]),
+    'a script': [['EVAL_RO', `for i = 1, 5e7 do end ${GET}`, 1, KEY]],
+  };
+  let pair: ClusterNode[];
+
+  beforeAll(async () => {
+    const options = { ...OPTIONS, 'cluster-write-timeout': 60_000, 'cluster-tick': 500, dispatch: 'ring', shards: 1 };
+    const busy = await Groups.start(2, { replicas: 2, options });
+    const leader = await busy.leader(0);
+    pair = [leader, busy.groups[0]?.nodes.find((node) => node !== leader) as ClusterNode];
+    await ask(leader, 'MSET', KEY, 'whole', `${KEY}:bits`, 'x'.repeat(60_000));
+    return () => busy.end();
+  }, 120_000);
+
+  it.for(Object.keys(LOADS).flatMap((load) => [false, true].map((isReplaced) => ({ load, isReplaced }))))(
+    'under $load (the leader is replaced: $isReplaced)',
+    async ({ load, isReplaced }) => {
+      for (const read of READS) {
+        const [old, next] = pair as [ClusterNode, ClusterNode];
+        const holder = await relayTo(isReplaced ? next : old);
+        const loads = [1, 2, 3, 4].map(() => pipe(old, ...(LOADS[load] as Word[][])));
+        await sleep(5);
+        const reply = pipe(old, ...read);
+        await sleep(5);
+        if (isReplaced) await waitFor(async () => (await ask(old, 'RAFT', 'TRANSFER', next.id)) === 'OK');
+        if (isReplaced) pair.reverse();
+        await waitFor(async () => (await lock(holder, [KEY])) === GRANTED);
+        await holder.call('SET', KEY, 'half');
+        await Promise.race([reply, sleep(500)]);
+        await holder.call('SET', KEY, 'whole');
+        unlock(holder);
+        expect.soft([await reply].flat()[0], read.join(' ')).toBe('whole');
+        await Promise.all(loads);
+      }
+    },
+  );
 });
 
 it('flushes no group while a slot of another is locked', async () => {

@@ -153,6 +153,7 @@ export class SimulatedNode {
       isAlone: this.#isAlone,
       tail: this.#isAlone ? new TailWriter(writer) : undefined,
       post,
+      unloggedUnits: () => [],
       endForwarded: async () => {},
       handler: (change) => (change.command.name === 'ping' ? 'OK' : spread(Object.assign(change, { server: parts }))),
       units: parts.loggedUnits,

@@ -375,7 +375,7 @@ export class DriverGroup {
       if (node.hasGenesis) throw new Error(`${node.id}: the log begins twice`);
       node.hasGenesis = true;
       this.#localDone(node, message.index);
-    } else if (message.type === 'level') {
+    } else if (message.type === 'level' || message.type === 'term') {
       this.#localDone(node, message.index);
     } else if (message.type === 'recovered') {
       node.hasRecovered = true;

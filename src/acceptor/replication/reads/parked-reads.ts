@@ -9,6 +9,7 @@
 import { isAfter, numberAfter } from '../../../base/serial-number.js';
 import type { LaneMemory } from '../../../rings/lane-memory.js';
 import type { ReadsAllowed } from '../../../rings/messages/consensus.js';
+import { REPLACED } from '../../../rings/messages/trouble.js';
 import type { Connection } from '../../connection/connection.js';
 import { CATCH_UP_POLL_MS } from '../../shards/committed.js';
 import type { ShardPort } from '../../shards/shard-port.js';
@@ -17,8 +18,6 @@ import { neededOnLeader, type SafeTime, TOLERANCE_MS } from './safe-time.js';
 
 /** Called when reads may run, or with an error if they must fail. */
 export type Settle = (error: string | undefined) => void;
-
-const REPLACED = 'TRYAGAIN this node was replaced as the leader';
 
 interface Parked {
   number: number;
@@ -32,9 +31,7 @@ interface Parked {
   /** The reads need the newest data even if clients may read stale data. */
   readonly needsNewest: boolean;
   readonly settles: Settle[];
-  /** They have asked for a read index, and have none yet. */
-  isAsking: boolean;
-  /** They have got it from another leader, whose locks do not hold them back. */
+  /** They would see the entries of another leader, whose slot locks do not hold them back. */
   missesLocks: boolean;
 }
 
@@ -53,8 +50,6 @@ export interface ParkedReadsOptions {
   readonly arrivalOf: (connection?: Connection) => number;
   /** Counts the writes that a later read must follow even if they are not acknowledged: on a single node, all. */
   readonly earlierWrites: () => number;
-  /** Whether another leader is known to have this group's slot locks (coordinator/partition/locks). */
-  readonly areLocksElsewhere: () => boolean;
   /** Applies committed entries on idle shards. */
   readonly runCommitted: () => void;
 }
@@ -169,7 +164,6 @@ export class ParkedReads {
       senders,
       needsNewest,
       settles,
-      isAsking: isStrict || !isLeased,
       missesLocks: false,
     };
     this.#parked.push(parked);
@@ -207,7 +201,6 @@ export class ParkedReads {
     for (const parked of this.#parked) {
       parked.number = this.#number;
       parked.neededMs = 0;
-      parked.isAsking = true;
     }
     this.#lastAsked = this.#parked.at(-1);
     ask(this.#number, true);
@@ -218,20 +211,20 @@ export class ParkedReads {
   }
 
   /** A read barrier: resolves once reads will see all writes acknowledged so far. Rejects without a read index. */
-  wait(needsNewest = true, barrier: ReadBarrier = 'acknowledged'): Promise<void> {
+  wait(needsNewest = true, barrier: ReadBarrier = 'acknowledged', reader?: Connection): Promise<void> {
     if (this.startStaleRead()) return needsNewest ? Promise.reject(new Error(this.#downError)) : Promise.resolve();
-    return new Promise((resolve, reject) =>
-      this.park([], (error) => (error === undefined ? resolve() : reject(new Error(error))), barrier, needsNewest),
-    );
+    return new Promise((resolve, reject) => {
+      const settle: Settle = (error) => (error === undefined ? resolve() : reject(new Error(error)));
+      this.park(reader === undefined ? [] : [reader], settle, barrier, needsNewest);
+    });
+  }
+
+  /** Call before a former leader applies its successor's entries. The reads of clients that `needLocks` will fail. */
+  noteSuccessor(needLocks: (sender: Connection) => boolean): void {
+    for (const parked of this.#parked) parked.missesLocks ||= parked.senders.some(needLocks);
   }
 
   allow(allowed: ReadsAllowed): void {
-    for (const parked of this.#parked) {
-      if (isAfter(parked.number, allowed.number)) break;
-      parked.missesLocks ||=
-        parked.isAsking && parked.senders.some(({ readsStale }) => !readsStale) && this.#options.areLocksElsewhere();
-      parked.isAsking = false;
-    }
     this.#allowed.push(allowed);
     this.#poll();
   }

@@ -19,7 +19,7 @@ export interface LockServerPorts<Connection> {
   readonly mark: Mark;
   /** Whether this node's group serves the lock's slot, and no move has closed it. */
   readonly isHere: (lock: LockId) => boolean;
-  /** Whether the writes that this node has begun so far have ended, or do so in time. */
+  /** Whether the requests that this node has begun so far have taken effect, or do so in time. */
   readonly settle: () => boolean | Promise<boolean>;
   /** Resolves to whether this node has learned of all elections up to now. */
   readonly confirm: () => Promise<boolean>;

@@ -14,6 +14,7 @@ import { atOnce } from '../../../acceptor/scheduling/slices.js';
 import { andThen } from '../../../acceptor/scheduling/work.js';
 import { Fifo } from '../../../base/fifo.js';
 import { monotonic } from '../../../base/system/clocks.js';
+import { within } from '../../../base/system/within.js';
 import { TIMER_MAX_MS } from '../../../base/timer.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import type { Command } from '../../../config/commands/table.js';
@@ -118,9 +119,16 @@ export class NodeLocks {
     const log = this.#log as Replication;
     const writes = settleWrites(this.#server);
     const evictions = log.evictor.proposed;
-    if (evictions.size === 0 && log.lane.reads.isEmpty) return writes;
+    const letReadsPass = (isSettled: boolean): boolean | Promise<boolean> => {
+      const passed = isSettled ? log.lane.begun.letPass()?.then(() => true) : undefined;
+      return passed === undefined
+        ? isSettled
+        : within(this.#server.config.current.clusterWriteTimeout, passed).then(Boolean);
+    };
+    if (evictions.size === 0 && log.lane.reads.isEmpty) return andThen(writes, letReadsPass);
     return Promise.all([writes, log.confirmed(), ...evictions]).then(
-      ([isSettled]) => isSettled,
+      // The reads that were parked begin within this turn.
+      ([isSettled]) => nextTurn(isSettled).then(letReadsPass),
       () => false,
     );
   }

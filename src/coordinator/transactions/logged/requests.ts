@@ -181,14 +181,15 @@ export class Requests {
       else executor.submit({ client, run: current, ask, isProbe: true, mayNeedLog, hasWritten, done });
     };
     const log = this.#log;
-    if (isReadable || log.mayRead((client as Client).connection, arrival)) {
+    const { connection } = client as Client;
+    if (isReadable || log.mayRead(connection, arrival)) {
       start();
       return;
     }
     // Later requests wait for a script that may turn out to write. A script that has written gets here if it is heavy.
     if (mayNeedLog && !this.commitsAlone) dispatcher.order.enter(request);
     void log
-      .readable()
+      .readable(connection)
       .then(start, (error: Error) => done(new Failure(error.message), 0))
       .finally(() => dispatcher.order.leave(request));
   }

@@ -154,8 +154,9 @@ function* admit(context: Context, queue: CommandQueue): Work<Answer | undefined>
     if (client.isGone || !(yield* settled(server.pause.waitForEnd(client)))) return NO_REPLY;
   }
   let error = gateRefusal(server, connection, queue) ?? (needsLog(context, queue) ? server.gate.downError : undefined);
-  const reads = queue.has(COMMAND_NOT_LOADING) || client.watcher !== undefined;
-  if (reads && !needsLog(context, queue)) error ??= (yield* settled(readBarrier(server, connection)))?.text;
+  const reads = queue.has(COMMAND_NOT_LOADING);
+  if ((reads || client.watcher !== undefined) && !needsLog(context, queue))
+    error ??= (yield* settled(readBarrier(server, connection, reads)))?.text;
   // A disconnect has ended the client's watches, so the transaction would run unguarded.
   if (client.isGone) return NO_REPLY;
   return error === undefined ? undefined : execAbort(error);

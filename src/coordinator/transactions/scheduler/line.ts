@@ -27,6 +27,10 @@ export class Line extends ShardWaiter {
   /** The long lock that has been asked for on behalf of the first unit, before it runs. */
   longLock: LongLock | undefined;
 
+  /** The units whose end somebody waits for. */
+  #ends: Map<Unit, PromiseWithResolvers<void>> | undefined;
+  #last: Unit | undefined;
+
   constructor(owner: object, wake: (line: Line) => void) {
     super(() => wake(this));
     this.owner = owner;
@@ -42,12 +46,21 @@ export class Line extends ShardWaiter {
   }
 
   push(unit: Unit, arrival: number): void {
+    this.#last = unit;
     this.#units.push(unit);
     this.#arrivals.push(arrival);
   }
 
+  /** Resolves when the units so far have ended. */
+  whenPassed(): Promise<void> {
+    this.#ends ??= new Map();
+    return this.#ends.getOrInsertComputed(this.#last as Unit, () => Promise.withResolvers()).promise;
+  }
+
   shift(): void {
-    this.#units.shift();
+    const unit = this.#units.shift() as Unit;
+    this.#ends?.get(unit)?.resolve();
+    this.#ends?.delete(unit);
     this.#arrivals.shift();
     this.heldSince = undefined;
     this.detours = 0;

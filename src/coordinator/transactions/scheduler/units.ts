@@ -78,6 +78,12 @@ export class Units implements LockUser {
     return this.#lines.size === 0;
   }
 
+  /** For each client with units outside the log: resolves when those so far have ended. */
+  unlogged(): Promise<void>[] {
+    const lines = this.#lines.values().filter(({ first }) => first?.client !== undefined && first.logged === undefined);
+    return lines.map((line) => line.whenPassed()).toArray();
+  }
+
   get #clientSliceMs(): number {
     return this.#server.gate.isLoading ? LOADING_SLICE_MS : SLICE_MS;
   }

@@ -2,13 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { parkedReads } from '../../../support/parked-reads.js';
 
 it("fails a client's read that gets its index from another leader, which has the slot locks", () => {
-  let areElsewhere = false;
-  const reads = parkedReads({ areLocksElsewhere: () => areElsewhere });
+  const reads = parkedReads();
   const errors: unknown[] = [];
   for (const senders of [[{}], [{}], [{ readsStale: true }], []])
     reads.park(senders as never, (error) => errors.push(error));
   reads.allow({ type: 'reads', number: 1, positions: [] });
-  areElsewhere = true;
+  reads.noteSuccessor(({ readsStale }) => !readsStale);
   reads.allow({ type: 'reads', number: 4, positions: [] });
   expect(errors).toEqual([undefined, 'TRYAGAIN this node was replaced as the leader', undefined, undefined]);
 });
