@@ -21,6 +21,8 @@ import {
 const POSTPONED_MS = 2000;
 /** An expiry is postponed once it is this near. */
 const NEAR_MS = 1000;
+/** `Clocks.elapsed` rounds down, and a group's clock may step ahead by a fraction of a millisecond. */
+const ROUNDING_MS = 2;
 const [NO_EXPIRY, MISSING] = [-1, -2];
 
 export const LAPSED = new Failure('TRYAGAIN a key may have expired between its steps');
@@ -134,7 +136,10 @@ export class Lifetimes {
     const plans = steps.map((step) => this.#plan(step, dialect, writes));
     const replies = await sendAll(plans, dialect, writes);
     const now = this.#clocks.elapsed();
-    if (seen.some(({ safeUntil }) => safeUntil < now) && !replies.some((reply) => reply instanceof Failure))
+    if (
+      seen.some(({ safeUntil }) => safeUntil < now + ROUNDING_MS) &&
+      !replies.some((reply) => reply instanceof Failure)
+    )
       throw LAPSED;
     return replies;
   }

@@ -75,6 +75,7 @@ it('writes nothing under shared locks, and notices that a key may have expired',
   const { state, lifetimes, send } = make(false);
   await send('get', ':3', ':1');
   expect(lifetimes.hasNear).toBe(false);
-  state.now = 4;
+  // The PTTL may have been 2.01 ms, and the time may be 2.99.
+  state.now = 2;
   await expect(send('get', '$-1')).rejects.toBe(LAPSED);
 });
