@@ -11,6 +11,8 @@ import { sleep, waitFor } from './wait.js';
 
 const DETOURS = join(import.meta.dirname, 'detours.cjs');
 const TIMEOUT_MS = 90_000;
+/** Dividing a group of three copies takes 40 s on an idle machine. */
+const SETTLE_TIMEOUT_MS = 170_000;
 const SLOTS_PER_BIN = 128;
 
 /** One group with fixed `peers`, or a partitioned cluster with this many `replicas`. */
@@ -188,7 +190,7 @@ export class Diskless {
     await waitFor(async () => {
       await sleep(50);
       return (await Promise.all(nodes.map((node) => isSettled(node).catch(() => false)))).every(Boolean);
-    }, TIMEOUT_MS);
+    }, SETTLE_TIMEOUT_MS);
     return this;
   }
 

@@ -6,7 +6,7 @@ import { ask } from '../../support/groups.js';
 import { plain, type RawClient } from '../../support/raw-client.js';
 import { waitFor } from '../../support/wait.js';
 
-const LONG = { timeout: 180_000 };
+const LONG = { timeout: 300_000 };
 
 async function subscribe(node: ClusterNode, command = 'SUBSCRIBE'): Promise<RawClient> {
   const client = await node.open();
