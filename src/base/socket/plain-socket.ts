@@ -8,6 +8,11 @@ import { IS_CURRENT_NODE } from '../system/runtime.js';
 import type { ClientSocket } from './client-socket.js';
 import { type Handle, handleOf, type WriteRequest } from './handle.js';
 
+const JOINED_BYTES = 16 * 1024;
+
+/** The writes of one corked socket at a time. They leave in one direct write, unless they outgrow the buffer. */
+const joined: { socket?: PlainSocket | undefined; bytes?: Uint8Array | undefined; length: number } = { length: 0 };
+
 export class PlainSocket implements ClientSocket {
   readonly #socket: Socket & Pick<ClientSocket, 'path'>;
   readonly #onDrain: (() => void)[] = [];
@@ -69,6 +74,15 @@ export class PlainSocket implements ClientSocket {
   }
 
   write(bytes: Uint8Array, taken?: () => void): boolean {
+    if (joined.socket === this) {
+      if (taken === undefined && joined.length + bytes.length <= JOINED_BYTES) {
+        joined.bytes ??= new Uint8Array(JOINED_BYTES);
+        joined.bytes.set(bytes, joined.length);
+        joined.length += bytes.length;
+        return true;
+      }
+      this.#corkStream();
+    }
     const handle = this.#handle;
     if (taken !== undefined || this.#streamOnly || handle === undefined || this.writableLength !== 0) {
       return this.#writeToStream(bytes, taken);
@@ -102,16 +116,37 @@ export class PlainSocket implements ClientSocket {
   }
 
   cork(): void {
+    const isDirect = this.#handle !== undefined && !this.#streamOnly && this.writableLength === 0;
+    if (isDirect && joined.socket === undefined) {
+      joined.socket = this;
+      return;
+    }
+    if (joined.socket === this) this.#corkStream();
     this.#streamOnly = true;
     this.#socket.cork();
   }
 
+  /** Turns a direct cork into one of the stream. */
+  #corkStream(): void {
+    const bytes = takeJoined()?.slice();
+    this.#streamOnly = true;
+    this.#socket.cork();
+    if (bytes !== undefined) this.#writeToStream(bytes);
+  }
+
   uncork(): void {
+    if (joined.socket === this) {
+      const bytes = takeJoined();
+      // The handle keeps the buffer until it has written all of it.
+      if (bytes !== undefined && !this.#socket.destroyed && !this.write(bytes)) joined.bytes = undefined;
+      return;
+    }
     this.#socket.uncork();
     this.#streamOnly = this.#socket.writableCorked > 0 || this.#socket.writableEnded;
   }
 
   end(taken?: () => void): void {
+    if (joined.socket === this) this.uncork();
     this.#streamOnly = true;
     this.#socket.end(taken);
   }
@@ -121,6 +156,7 @@ export class PlainSocket implements ClientSocket {
   }
 
   destroySoon(): void {
+    if (joined.socket === this) this.uncork();
     this.#socket.destroySoon();
   }
 
@@ -135,4 +171,12 @@ export class PlainSocket implements ClientSocket {
   on(_event: 'drain', listener: () => void): void {
     this.#onDrain.push(listener);
   }
+}
+
+/** Ends the direct cork. The bytes are valid until the next one. */
+function takeJoined(): Uint8Array | undefined {
+  const { bytes, length } = joined;
+  joined.socket = undefined;
+  joined.length = 0;
+  return length === 0 ? undefined : bytes?.subarray(0, length);
 }
