@@ -5,7 +5,6 @@
 
 import { COMMANDS, type Command, commandId } from '../../config/commands/table.js';
 import { TEXTS } from '../../config/commands/texts.js';
-import { COMMAND_MAX } from '../../engine/layout/command.js';
 import { STATS } from '../../engine/layout/memory.js';
 import {
   STAT_CALLS,
@@ -194,9 +193,9 @@ export class CommandStats {
   *sinceStart(): Steps<MetricsByName> {
     const sum: MetricsByName = new Map();
     for (const [name, own] of this.#own) sum.set(name, { ...own, histogram: [...own.histogram] });
-    const used = usedCommands(this.#ports);
     for (const { command, part } of IN_ENGINE) {
-      if (used[command.id] === 0 && used[part] === 0 && !sum.has(command.name)) continue;
+      const isCounted = isUsed(this.#ports, command.id) || (part !== command.id && isUsed(this.#ports, part));
+      if (!isCounted && !sum.has(command.name)) continue;
       yield;
       const before = { ...(sum.get(command.name) ?? none()) };
       for (const { engine } of this.#ports) {
@@ -242,15 +241,14 @@ export class CommandStats {
   }
 }
 
-/** By command number: not 0 if a shard has counted a call or a failure. Most commands are never used. */
-function usedCommands(ports: readonly ShardPort[]): Uint32Array {
-  const used = new Uint32Array(COMMAND_MAX);
-  const words = STAT_CALLS_ENTRY >> 2;
+/** Whether a shard has counted a call or a failure. Most commands are never used. */
+function isUsed(ports: readonly ShardPort[], id: number): boolean {
+  const start = (STATS + STAT_CALLS + id * STAT_CALLS_ENTRY) >> 2;
   for (const { engine } of ports) {
-    const counts = new Uint32Array(engine.memory.buffer, STATS + STAT_CALLS, COMMAND_MAX * words);
-    for (let i = 0; i < counts.length; i++) if (counts[i] !== 0) used[Math.floor(i / words)] = 1;
+    const { unsigned } = engine.low;
+    for (let at = start; at < start + (STAT_CALLS_ENTRY >> 2); at++) if (unsigned[at] !== 0) return true;
   }
-  return used;
+  return false;
 }
 
 function addEngine(sum: MetricsByName, name: string, id: number, { memory: { buffer } }: Engine): void {

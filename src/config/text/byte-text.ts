@@ -4,17 +4,17 @@
  */
 
 import { isUtf8 } from 'node:buffer';
-import { asBuffer } from '../../base/system/bytes.js';
 
 const ESCAPED = 0xdc00;
 const LONE = /([\udc80-\udcff]+)/u;
 /** Payload mask of a UTF-8 lead byte, indexed by sequence length. */
 const FIRST_BITS = [0, 0x7f, 0x1f, 0x0f, 0x07];
 
+const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
+
 /** Clients may send long binary arguments, so decoding must not cost a native call or an allocation per byte. */
 export function textOfBytes(bytes: Uint8Array): string {
-  const buffer = asBuffer(bytes);
-  if (isUtf8(buffer)) return buffer.toString();
+  if (isUtf8(bytes)) return UTF8.decode(bytes);
   const units = new Uint16Array(bytes.length);
   let count = 0;
   for (let at = 0; at < bytes.length;) {

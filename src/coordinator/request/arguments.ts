@@ -12,9 +12,13 @@ const NOT_AN_INTEGER = new Failure('ERR value is not an integer or out of range'
 const INTEGER = /^(0|-?[1-9]\d{0,18})$/;
 const INT64_MAX = 2n ** 63n - 1n;
 
+/** Any integer of so many digits is exact as a number. */
+const SAFE_DIGITS = 15;
+
 /** Parses a signed 64-bit integer without a plus sign or leading zeros. Returns undefined for anything else. */
 export function readInteger(word: string | undefined): number | undefined {
   if (word === undefined || !INTEGER.test(word)) return undefined;
+  if (word.length <= SAFE_DIGITS) return Number(word);
   const value = BigInt(word);
   return value <= INT64_MAX && value >= -INT64_MAX - 1n ? Number(value) : undefined;
 }

@@ -27,7 +27,7 @@ import {
   FRAME_SPELLING_SHIFT,
 } from '../../engine/layout/batch.js';
 import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from '../../engine/layout/chunk.js';
-import { readUint32 } from './numbers.js';
+import { readUint16, readUint32 } from './numbers.js';
 
 /** A request that the acceptor answers: the command's id (0: not known) and the arguments, copied. */
 export interface Request {
@@ -39,7 +39,7 @@ export interface Request {
 
 /** Whether the frame at byte offset `at` stores all its arguments inline. */
 export function isWhole(bytes: Uint8Array, at: number): boolean {
-  return (new DataView(bytes.buffer, bytes.byteOffset).getUint32(at + FRAME_JOIN, true) & FRAME_EXTERNALS) === 0;
+  return (readUint32(bytes, at + FRAME_JOIN) & FRAME_EXTERNALS) === 0;
 }
 
 /** The letter case of the command's name in the frame at byte offset `at`. */
@@ -54,18 +54,13 @@ export function spellingOf(bytes: Uint8Array, at: number): number {
 export function readFrame(bytes: Uint8Array, at: number): Request {
   const cursor = new FrameArguments(bytes, at);
   const args: Uint8Array[] = [];
-  for (; cursor.left !== 0; cursor.skip()) {
-    const arg = cursor.peek();
-    // An external argument is already a copy.
-    args.push(arg.buffer === bytes.buffer ? arg.slice() : arg);
-  }
+  for (; cursor.left !== 0; cursor.skip()) args.push(cursor.copy());
   return { command: cursor.command, args, spelling: spellingOf(bytes, at) };
 }
 
 /** A cursor over a frame's arguments. */
 export class FrameArguments {
   readonly #bytes: Uint8Array;
-  readonly #view: DataView;
   #at: number;
   readonly command: number;
   /** Number of arguments from the current one on. */
@@ -73,10 +68,9 @@ export class FrameArguments {
 
   constructor(bytes: Uint8Array, frame: number) {
     this.#bytes = bytes;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset);
     this.#at = frame + FRAME_HEADER;
-    this.command = this.#view.getUint16(frame + FRAME_COMMAND, true);
-    this.left = this.#view.getUint32(frame + FRAME_ARGC, true);
+    this.command = readUint16(bytes, frame + FRAME_COMMAND);
+    this.left = readUint32(bytes, frame + FRAME_ARGC);
   }
 
   /** The current argument's address. */
@@ -86,25 +80,33 @@ export class FrameArguments {
 
   /** The current argument, or the one at an earlier address. Valid as long as the frame. */
   peek(at: number = this.#at): Uint8Array {
-    const word = this.#view.getUint32(at, true);
+    const word = readUint32(this.#bytes, at);
     const length = word & ARG_LENGTH;
     const start = at + 4;
     if ((word & ARG_EXTERNAL) === 0) return this.#bytes.subarray(start, start + length);
-    return readChunks(this.#bytes, this.#view, this.#view.getUint32(start, true), length);
+    return readChunks(this.#bytes, readUint32(this.#bytes, start), length);
+  }
+
+  /** The current argument, in memory of its own. */
+  copy(): Uint8Array {
+    const word = readUint32(this.#bytes, this.#at);
+    return (word & ARG_EXTERNAL) === 0
+      ? this.#bytes.slice(this.#at + 4, this.#at + 4 + (word & ARG_LENGTH))
+      : this.peek();
   }
 
   skip(): void {
-    const word = this.#view.getUint32(this.#at, true);
+    const word = readUint32(this.#bytes, this.#at);
     this.#at += (word & ARG_EXTERNAL) === 0 ? 4 + (((word & ARG_LENGTH) + 3) & ~3) : 8;
     this.left--;
   }
 }
 
-function readChunks(bytes: Uint8Array, view: DataView, first: number, length: number): Uint8Array {
+function readChunks(bytes: Uint8Array, first: number, length: number): Uint8Array {
   const whole = new Uint8Array(length);
   let at = 0;
-  for (let chunk = first; chunk !== 0; chunk = view.getUint32(chunk + CHUNK_NEXT, true)) {
-    const used = view.getUint32(chunk + CHUNK_USED, true);
+  for (let chunk = first; chunk !== 0; chunk = readUint32(bytes, chunk + CHUNK_NEXT)) {
+    const used = readUint32(bytes, chunk + CHUNK_USED);
     whole.set(bytes.subarray(chunk + CHUNK_HEADER, chunk + CHUNK_HEADER + used), at);
     at += used;
   }
