@@ -94,6 +94,7 @@ export {
 } from "./wire/account";
 export { setLongLocks } from "./wire/long-locks";
 export { setLeaderless } from "./wire/leaderless";
+export { enterScript } from "./wire/known-scripts";
 export { locateFrame, meetsLock, setRoutes } from "./wire/owners";
 export { takeForwarded } from "./wire/forward";
 export { routeParked } from "./wire/unpark";

@@ -141,6 +141,8 @@ export class Forwarded extends InFlight {
 
   /** Where its unanswered writes have gone, as in ROUTES_WRITING. Out of date once all its requests are answered. */
   writing = 0;
+  /** The group that all these requests have gone to. '' if they have gone to several, and undefined if there are none. */
+  soleGroup: string | undefined;
   /**
    * A bit for each slot that its later requests must not use yet: those of MGETs that may be repeated, and of batches that
    * wait for their locks (transactions/split). Undefined without such requests.
@@ -152,6 +154,7 @@ export class Forwarded extends InFlight {
 
   override add(count: number): void {
     super.add(count);
+    if (this.count === 0) this.soleGroup = undefined;
     if (this.#awaited?.count !== this.count) return;
     this.#awaited.resolve();
     this.#awaited = undefined;
@@ -163,6 +166,10 @@ export class Forwarded extends InFlight {
     return new Promise((resolve) => {
       this.#awaited = { count, resolve };
     });
+  }
+
+  noteGroup(group: string): void {
+    this.soleGroup = (this.soleGroup ?? group) === group ? group : '';
   }
 
   noteWriting(route: number): void {

@@ -172,6 +172,7 @@ export class AcceptorRequests {
     if (kept !== 0) {
       frame = kept;
       connection.command.keepFrame(frame);
+      if (connection.staged !== 0) this.#cork(connection);
       this.#dispatcher.flushStaged();
       if (connection.closed) return;
       connection.command.keepFrame(0);
@@ -197,15 +198,16 @@ export class AcceptorRequests {
     if (isFrame && this.#followsStaged(connection, reason, request)) return 'dispatch';
     if (connection.staged === 0 && connection.exchanges.length === 0) return 'nothing';
     if (connection.isInOrder && this.#keepsOrder(connection, reason, request)) return 'its slot';
-    if (isFrame || connection.forwarded.count === 0 || this.#arePaused) return 'replies';
+    if (connection.forwarded.count === 0 || this.#arePaused) return 'replies';
+    if (isFrame) return this.#passesForwarded(connection, reason, request) ? 'its slot' : 'replies';
     if (!this.#commands.overlapsForwarded(connection, request)) return 'replies';
     return connection.isDoneHere ? 'its slot' : 'this node';
   }
 
   /** A unit also follows what other clients have staged before it. */
   #followsStaged(connection: Connection, reason: number, frame: number): boolean {
-    if (connection.staged === 0)
-      return reason === LOCAL_COMMAND && this.#dispatcher.hasStaged && this.#startsUnit(frame);
+    if (reason === LOCAL_COMMAND && this.#dispatcher.hasStaged && this.#startsUnit(frame)) return true;
+    if (connection.staged === 0) return false;
     return (reason === LOCAL_SPREAD && this.#concernsWaiters(frame)) || this.#isPipelined(connection, reason);
   }
 
@@ -213,6 +215,12 @@ export class AcceptorRequests {
   #keepsOrder(connection: Connection, reason: number, request: number | AcceptorRequest): boolean {
     if (typeof request !== 'number') return this.#isOrderedByLog(connection, request);
     return followsOnlyUnits(connection) || this.#isPipelined(connection, reason);
+  }
+
+  /** The framer has checked that a script with this reason need not follow the writes in other groups (wire/owners.ts). */
+  #passesForwarded(connection: Connection, reason: number, frame: number): boolean {
+    if (reason !== LOCAL_COMMAND || connection.hops !== 0 || connection.staged !== 0) return false;
+    return connection.isDoneHere && runsScript(this.#commandAt(frame) as Command);
   }
 
   #startCall(connection: Connection, frame: number, hasMore: boolean): boolean {

@@ -27,3 +27,6 @@ export function elementsPushedBy({ name }: Command, args: number): number | unde
   if (name === 'lpush' || name === 'rpush') return args - 1;
   return name === 'zadd' && args === 3 ? 1 : undefined;
 }
+
+/** Whether another client may be waiting for its effect: an element, or a message. */
+export const signals = (command: Command): boolean => wakes(command) || command.group === 'pubsub';

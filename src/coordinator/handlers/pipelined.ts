@@ -21,7 +21,7 @@ import { isInvalidation } from '../partition/routing/route-table.js';
 import { awaitsForwarded } from '../partition/routing/send-window.js';
 import { splitOf } from '../partition/routing/split.js';
 import { mayPush } from '../transactions/eval/may-reach.js';
-import { mayOverlapOwn, mayOverlapPlain, staysHere } from '../transactions/multi/divert.js';
+import { mayOverlap, staysHere } from '../transactions/multi/divert.js';
 import type { TransactionParts } from '../transactions/multi/parts.js';
 
 export const isPublish = ({ name }: Command): boolean => name === 'publish' || name === 'spublish';
@@ -57,12 +57,6 @@ function mustFollow(
   return runsScript(command) ? mayPush(server, command, request.args) : wakes(command);
 }
 
-const mayForward = ({ routing }: TransactionParts, connection: Connection): boolean =>
-  connection.hops === 0 && routing.singles.relays.mayOwn(connection);
-
-const mayForwardExec = (server: TransactionParts, client: Client): boolean =>
-  mayForward(server, client.connection) && mayOverlapOwn(server, client);
-
 /** The request's reason must be LOCAL_COMMAND, LOCAL_SPREAD or LOCAL_UNROUTED. */
 export function isOrderedByLog(server: TransactionParts, connection: Connection, request: AcceptorRequest): boolean {
   const client = ordinaryClient(server, connection);
@@ -70,7 +64,7 @@ export function isOrderedByLog(server: TransactionParts, connection: Connection,
   if (client === undefined || mustFollow(server, connection, command, request)) return false;
   const writes = command.flags.has('write');
   if (request.reason === LOCAL_UNROUTED)
-    return runsScript(command) ? mayForward(server, connection) : connection.hops === 0 && writes && isPlain(command);
+    return connection.hops === 0 && (runsScript(command) || (writes && isPlain(command)));
   if (request.reason === LOCAL_SPREAD) {
     // A write without keys concerns all groups.
     const isLocal = command.keys.length !== 0 || connection.forwarded.count === 0;
@@ -82,7 +76,7 @@ export function isOrderedByLog(server: TransactionParts, connection: Connection,
 function isOrderedExec(server: TransactionParts, client: Client): boolean {
   const { queue } = client.connection;
   if (queue?.has(COMMAND_WRITE | COMMAND_UNIT) !== true) return false;
-  return staysHere(server, client, queue) || (client.watcher === undefined && mayForwardExec(server, client));
+  return staysHere(server, client, queue) || (client.connection.hops === 0 && mayOverlap(server, client));
 }
 
 function isOrderedCommand(
@@ -93,8 +87,7 @@ function isOrderedCommand(
 ): boolean {
   const { routing } = server;
   // While another group has all keys, it also gets the scripts that declare none.
-  if (runsScript(command))
-    return routing.table.hasSlotRules || mayForward(server, client.connection) || !routing.isDivided;
+  if (runsScript(command)) return routing.table.hasSlotRules || client.connection.hops === 0 || !routing.isDivided;
   if (command.name === 'group') return client.isLink && isWord(request.args[0], 'invalidate');
   return isPublish(command) || command.name === 'multi';
 }
@@ -108,8 +101,7 @@ export function overlapsForwarded(server: TransactionParts, connection: Connecti
   const command = commandById(request.command) as Command;
   if (client === undefined || connection.isLeaderless || mustFollow(server, connection, command, request)) return false;
   if (connection.isMemcached) return reason === LOCAL_UNROUTED && command.name.endsWith('|store');
-  if (runsScript(command)) return mayForward(server, connection);
-  if (command.name === 'exec')
-    return client.watcher === undefined && (mayOverlapPlain(server, client) || mayForwardExec(server, client));
+  if (runsScript(command)) return true;
+  if (command.name === 'exec') return mayOverlap(server, client);
   return command.name === 'multi' || isInvalidation(command) || (isPlain(command) && command.keys.length !== 0);
 }

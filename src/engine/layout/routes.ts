@@ -25,6 +25,8 @@ export const ROUTES_QUIET_COMMAND: u32 = 208;
 /** u8: where the connection's unanswered writes have gone: 0 if it has none, the route plus 1, or WRITING_ANYWHERE. */
 export const ROUTES_WRITING: u32 = 210;
 export const WRITING_ANYWHERE: u32 = 255;
+/** u8: 1 if the next call of the framer may look at ROUTES_SCRIPTS. */
+export const ROUTES_KNOWS_SCRIPTS: u32 = 211;
 /** A bit by route: a guest of this node leads that group, so cluster clients are not redirected for it. */
 export const ROUTES_NEAR: u32 = 224;
 /** The requests that the last call has forwarded: u8 route, 0 once taken | u8 spare | u16 mark | u32 bytes | bytes */
@@ -41,7 +43,16 @@ export const ROUTES_WRITTEN_AT: u32 = ROUTES_LOCKS + LOCKS;
 /** A bit by slot: an earlier request of the connection has yet to use it, or may read it again. */
 export const ROUTES_PENDING: u32 = ROUTES_WRITTEN_AT + 4 * DATABASE_LOCKS;
 export const PENDING_SIZE: u32 = DATABASE_LOCKS / 8;
-export const ROUTES_SIZE: u32 = ROUTES_PENDING + PENDING_SIZE;
+/** u64 by hash: the scripts that the framer may forward (wire/known-scripts.ts). The low bits are SCRIPT_... */
+export const ROUTES_SCRIPTS: u32 = ROUTES_PENDING + PENDING_SIZE;
+export const KNOWN_SCRIPTS: u32 = 1024;
+export const ROUTES_SIZE: u32 = ROUTES_SCRIPTS + 8 * KNOWN_SCRIPTS;
+
+export const SCRIPT_KNOWN: u32 = 1;
+export const SCRIPT_WRITES: u32 = 2;
+/** It may add what another client waits for, or publish. */
+export const SCRIPT_PUSHES: u32 = 4;
+export const SCRIPT_TRAITS: u32 = 7;
 
 export const LOCK_FREE: u32 = 0;
 export const LOCK_SHARED: u32 = 1;

@@ -16,12 +16,13 @@ import { QUEUEING_NEVER } from "../layout/queue";
 import {
   DATABASE_LOCKS, LOCK_FREE, LOCK_SHARED, PLACE_AWAY, PLACE_CROSS, PLACE_KEYED, PLACE_REACHING, PLACE_ROUTE_SHIFT,
   PLACE_SCATTERED, ROUTES_BINS, ROUTES_CHECKS_LOCKS, ROUTES_CHECKS_PENDING, ROUTES_CHECKS_TAGS, ROUTES_DIVIDED,
-  ROUTES_LOCKS, ROUTES_NEAR, ROUTES_PENDING, ROUTES_WRITING, WRITING_ANYWHERE,
+  ROUTES_LOCKS, ROUTES_NEAR, ROUTES_PENDING, ROUTES_WRITING, SCRIPT_PUSHES, SCRIPT_WRITES, WRITING_ANYWHERE,
 } from "../layout/routes";
 import { commandEntry } from "./commands";
 import { forward } from "./forward";
 import { hasPatterns } from "./key-patterns";
 import { firstKey, keyArgument, nextKey } from "./keys";
+import { traitsOfScript } from "./known-scripts";
 import { fitsBatch, frameAt, moveWrite, sealFrame, writeAt } from "./request";
 import { slotOfArgument } from "./sharding";
 import { framer } from "./staging";
@@ -121,8 +122,8 @@ function meetsPending(routes: usize): bool {
   return false;
 }
 
-/** Checks the current request, and forwards it if it can. */
-export function checkOwner(connection: usize, id: u32, flags: u32, args: u32): u32 {
+/** Checks the current request, and forwards it if it can. `isOrdinary`: its connection needs no further checks. */
+export function checkOwner(connection: usize, id: u32, flags: u32, args: u32, isOrdinary: bool = false): u32 {
   if (load<u8>(framer().routes, ROUTES_CHECKS_TAGS) != 0 && mayGiveTags(id, flags)) return UNDECIDED;
   const end = writeAt;
   const size = sealFrame(id, args);
@@ -131,7 +132,11 @@ export function checkOwner(connection: usize, id: u32, flags: u32, args: u32): u
   const database: u32 = load<u8>(connection, CONN_DATABASE);
   if (load<u8>(framer().routes, ROUTES_CHECKS_LOCKS) != 0 && meetsLock(frameAt, database)) return UNDECIDED;
   const place = locateFrame(frameAt, database);
+  const isScript = (flags & COMMAND_UNIT) != 0 && (place & (PLACE_KEYED | PLACE_CROSS)) == PLACE_KEYED;
+  const traits = isScript && isOrdinary && framer().paused == 0 ? traitsOfScript(id, place >> PLACE_ROUTE_SHIFT) : 0;
+  if (traits != 0 && (traits & SCRIPT_PUSHES) == 0) flags &= ~COMMAND_UNIT;
   if (load<u8>(framer().routes, ROUTES_DIVIDED) != 0 && !keepsOrder(id, flags, place)) return UNDECIDED;
+  if (traits != 0) flags = (flags & ~COMMAND_LOCAL) | ((traits & SCRIPT_WRITES) != 0 ? COMMAND_WRITE : 0);
   if ((place & (PLACE_CROSS | PLACE_AWAY | PLACE_REACHING)) == 0) return OWNED;
   const state: u32 = load<u16>(connection, CONN_FLAGS);
   if ((place & (PLACE_SCATTERED | PLACE_REACHING)) != 0) return UNDECIDED;

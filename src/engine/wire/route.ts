@@ -73,7 +73,7 @@ export function routeRequest(connection: usize): u32 {
     if (id == <u32>load<u16>(f.routes, ROUTES_QUIET_COMMAND) && isOrdinary && enterQuietRead(f.routes, connection)) {
       return routeRequest(connection);
     }
-    const owner = checkOwner(connection, id, flags, argc - 1);
+    const owner = checkOwner(connection, id, flags, argc - 1, isOrdinary);
     if (owner != OWNED) return owner == FORWARDED ? FRAMED_ALL : local(connection, id, argc - 1, LOCAL_UNROUTED);
   }
   if (isForAcceptor(f, connection, id, flags)) {

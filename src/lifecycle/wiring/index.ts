@@ -38,6 +38,7 @@ import { copyIndexes } from '../../coordinator/partition/everywhere/indexes.js';
 import { Relay } from '../../coordinator/partition/everywhere/publish.js';
 import { Groups } from '../../coordinator/partition/groups.js';
 import { Routing } from '../../coordinator/partition/routing/routing.js';
+import type { SingleParts } from '../../coordinator/partition/routing/single-forwarder.js';
 import { Indexes } from '../../coordinator/search/indexes.js';
 import type { ConsensusView } from '../../coordinator/topology/cluster.js';
 import { Cluster } from '../../coordinator/topology/cluster.js';
@@ -45,6 +46,7 @@ import { Redirects } from '../../coordinator/topology/redirects.js';
 import { SentinelEvents } from '../../coordinator/topology/sentinel-events.js';
 import { ScriptAnswers } from '../../coordinator/transactions/eval/ask.js';
 import { RUN_COMMANDS } from '../../coordinator/transactions/eval/eval.js';
+import { confinedCalls } from '../../coordinator/transactions/eval/may-reach.js';
 import { QuickScripts } from '../../coordinator/transactions/eval/quick.js';
 import { Libraries } from '../../coordinator/transactions/functions/libraries.js';
 import { LoggedUnits } from '../../coordinator/transactions/logged/logged-units.js';
@@ -168,7 +170,8 @@ export function wire(options: WiringOptions): Wiring {
   const groups = new Groups({ ...core, tracking, replication, data: makeBinData({ ...core, tracking, replication }) });
   const cluster = new Cluster({ config, ...lifecycle, groups, replication: options.consensus });
   const sourceOf = (text: string, isSha: boolean): string | undefined => scripts.sourceOf(text, isSha);
-  const routing = new Routing({ ...core, ...clientParts, tracking, watches, replication, sourceOf }, groups);
+  const callsOf: SingleParts['callsOf'] = (command, args) => confinedCalls({ scripts }, command, args);
+  const routing = new Routing({ ...core, ...clientParts, tracking, watches, replication, sourceOf, callsOf }, groups);
   const leaderless = new Leaderless({ ...core, groups });
   const snapshots = new Snapshots(
     { ...core, libraries, leaderless, counters: statsParts.counters, replication },
@@ -180,7 +183,7 @@ export function wire(options: WiringOptions): Wiring {
     {
       ask: (...question) => answers.ask(...question),
       findFunction: (name) => libraries.find(name),
-      keepsToDeclaredKeys: (code) => unitParts.executor.inline?.keepsToDeclaredKeys(code) === true,
+      callsOf: (code) => unitParts.executor.callsOf(code),
     },
   );
   const parts: ServerParts = {

@@ -2,9 +2,10 @@
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { binOf } from '../../../src/coordinator/partition/protocol/map.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
+import { Diskless } from '../../support/diskless.js';
 import { ask, Groups, statusOf, tagIn } from '../../support/groups.js';
 import { plain, type RawClient, request, type Word } from '../../support/raw-client.js';
-import { waitFor } from '../../support/wait.js';
+import { sleep, waitFor } from '../../support/wait.js';
 
 const INCR = "return redis.call('INCR', KEYS[1])";
 let groups: Groups;
@@ -40,7 +41,7 @@ it('sends them all before the first reply, and publishes only after the writes',
   const [far, near] = [`${tagIn(1)}far`, `${tagIn(0)}near`];
   onTestFinished(() => owner.resume());
   await listener.call('SUBSCRIBE', far);
-  // This opens a link for scripts, which a suspended owner would not accept.
+  // This opens the link, which a suspended owner would not accept.
   expect(await client.call('EVALSHA', sha, 1, far)).toBe(1);
   owner.stop();
   const expected = [...count(client, far, 1), 'OK'];
@@ -51,6 +52,91 @@ it('sends them all before the first reply, and publishes only after the writes',
   expect((await client.replies(expected.length)).map(plain)).toEqual(expected);
   expect(await listener.replies(5)).toHaveLength(5);
   for (const one of [client, listener]) one.close();
+});
+
+async function open(): Promise<RawClient> {
+  const client = await asked.open();
+  onTestFinished(() => client.close());
+  return client;
+}
+
+it("sends all clients' scripts, and their transactions with scripts, over one connection", async () => {
+  const key = `${tagIn(1)}shared`;
+  const clients = await Promise.all(Array.from({ length: 20 }, open));
+  const relays = async () => String(await ask(owner, 'CLIENT', 'LIST')).match(/ cmd=(evalsha|eval|exec) /g) ?? [];
+  const run = async (client: RawClient) => {
+    for (let i = 0; i < 20; i++) await client.call('EVALSHA', sha, 1, key);
+    client.send(Buffer.concat([request('MULTI'), request('EVAL', INCR, 1, key), request('EXEC')]));
+    await client.replies(3);
+  };
+  await Promise.all(clients.map(run));
+  expect([await relays(), await ask(asked, 'GET', key)]).toEqual([[' cmd=exec '], '420']);
+});
+
+it("applies a user's rules to a forwarded script that another client has just run", async () => {
+  const [key, reset] = [`${tagIn(1)}rules`, "return redis.call('DEL', KEYS[1])"];
+  const check = "return redis.acl_check_cmd('DEL', KEYS[1])";
+  await ask(asked, 'ACL', 'SETUSER', 'counter', 'on', '>secret', `~${key}`, '+@scripting', '+incr');
+  const [free, bound] = [await open(), await open()];
+  await bound.call('AUTH', 'counter', 'secret');
+  const run = async (script: string, name: string) => {
+    for (let i = 0; i < 2; i++) await free.call('EVAL', script, 1, name);
+    return bound.call('EVAL', script, 1, name);
+  };
+  expect(await run(INCR, key)).toBe(3);
+  expect(await run(INCR, `${key}:other`)).toMatch(/^-NOPERM /);
+  expect(await run(reset, key)).toMatch(/^-.*no permissions to run the 'del' command/);
+  expect(await run(check, key)).toBeNull();
+});
+
+it("lets no command pass its client's script here along with a forwarded one", { timeout: 120_000 }, async () => {
+  // In a store, the command would follow the script into the log.
+  const cache = await Diskless.make(2, 1, { 'cluster-write-timeout': 60_000 });
+  onTestFinished(() => cache.end());
+  await (await cache.heal()).settle();
+  const node = cache.nodes[0] as ClusterNode;
+  const { group, groups: all } = await statusOf(node);
+  const keyIn = (isOwn: boolean) => tagIn(all.find(({ id }) => (id === group) === isOwn)?.bins[0] as number);
+  const [client, far, near] = [await node.open(), keyIn(false), keyIn(true)];
+  onTestFinished(() => client.close());
+  await client.call('SCRIPT', 'LOAD', INCR);
+  const pipeline = [
+    ['EVAL', `for i = 1, 3e7 do end ${INCR}`, 1, near],
+    ['EVALSHA', sha, 1, far],
+    ['GET', near],
+  ];
+  for (let round = 1; round <= 10; round++) {
+    await client.call('EVALSHA', sha, 1, far);
+    client.send(Buffer.concat(pipeline.map((words) => request(...words))));
+    expect((await client.replies(3)).map(plain)).toEqual([round, 2 * round, `${round}`]);
+  }
+});
+
+it('does not run a script twice whose link breaks', async () => {
+  const [client, key] = [await open(), `${tagIn(1)}once`];
+  const slow = `for i = 1, tonumber(ARGV[1]) do end ${INCR}`;
+  await client.call('EVAL', slow, 1, key, 1);
+  const [, id] = /^id=(\d+) .* cmd=eval /m.exec(String(await ask(owner, 'CLIENT', 'LIST'))) ?? [];
+  await client.call('EVAL', slow, 1, key, 1);
+  const reply = client.call('EVAL', slow, 1, key, 2e8);
+  await ask(owner, 'CLIENT', 'KILL', 'ID', `${id}`);
+  expect(String(await reply)).toMatch(/^(-UNKNOWNOUTCOME |3$)/);
+  expect(await ask(asked, 'GET', key)).toMatch(/^[23]$/);
+});
+
+it('opens another connection for the other clients while a script does not end', { timeout: 120_000 }, async () => {
+  const key = `${tagIn(1)}endless`;
+  await ask(owner, 'CONFIG', 'SET', 'busy-reply-threshold', '1');
+  onTestFinished(async () => void (await ask(owner, 'CONFIG', 'SET', 'busy-reply-threshold', '5000')));
+  const endless = (await open()).call('EVAL', "redis.call('GET', KEYS[1]) while true do end", 1, key);
+  const replies: unknown[] = [];
+  await waitFor(async () => {
+    void (await open()).call('GET', key).then((reply) => replies.push(reply), String);
+    await sleep(200);
+    return replies.some((reply) => String(reply).startsWith('-BUSY '));
+  }, 60_000);
+  await ask(owner, 'SCRIPT', 'KILL');
+  expect(await endless).toMatch(/killed/);
 });
 
 /** Sends the requests behind a script that the suspended owner cannot answer. Resolves to their replies. */

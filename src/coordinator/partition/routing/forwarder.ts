@@ -22,6 +22,7 @@ import {
   ROUTES_CHECKS_PENDING,
   ROUTES_CHECKS_TAGS,
   ROUTES_FORWARD_LIMIT,
+  ROUTES_KNOWS_SCRIPTS,
   ROUTES_NOW,
   ROUTES_PENDING,
   ROUTES_QUIET_COMMAND,
@@ -86,6 +87,10 @@ export class Forwarder implements Forwarding, BundleHost {
     const isIdle = connection.exchanges.length === 0 && connection.staged === 0 && connection.queue === undefined;
     // Another node has put its clients' requests in order.
     bytes[address + ROUTES_WRITING] = isIdle || connection.hops !== 0 ? 0 : forwarded.writing;
+    // Only units may be framed behind unfinished ones, and the framer does not stop after a script that it forwards.
+    const areUnitsDone =
+      this.#server.dispatcher.order.isAllPlaced && (connection.units.count === 0 || connection.isDoneHere);
+    bytes[address + ROUTES_KNOWS_SCRIPTS] = Number(areUnitsDone);
     const takesQuiet = connection.hops !== 0 && locks?.knowsWrites === true;
     halves[(address + ROUTES_QUIET_COMMAND) >>> 1] = takesQuiet ? GROUP : 0;
     if (takesQuiet) unsigned[(address + ROUTES_NOW) >>> 2] = monotonic();
@@ -159,6 +164,7 @@ export class Forwarder implements Forwarding, BundleHost {
 
   /** Call when requests may take another way than before: no client's next request must overtake its earlier ones. */
   fence(): void {
+    this.#table.forgetScripts();
     for (const connection of this.#server.acceptor.connections) {
       if (connection !== undefined && connection.forwarded.count !== 0) waitForReplies(connection);
     }

@@ -38,7 +38,8 @@ export interface RelayHost {
   readonly connect: () => Promise<Socket | undefined>;
   /** Resolves when the writes on a lost socket can no longer take effect (links/outcomes.ts). */
   readonly awaitOutcomes: (socket: Socket) => Promise<void>;
-  readonly onLongReply?: () => void;
+  /** Further requests should take another relay, because a reply is long or a script does not end. */
+  readonly onSlow?: () => void;
 }
 
 export class Relay {
@@ -169,7 +170,7 @@ export class Relay {
       if (end < 0) {
         forwarded.flush();
         forwarded.take(bytes.subarray(at));
-        if (this.#begun < LONG_REPLY && this.#begun + bytes.length - at >= LONG_REPLY) this.#host.onLongReply?.();
+        if (this.#begun < LONG_REPLY && this.#begun + bytes.length - at >= LONG_REPLY) this.#host.onSlow?.();
         this.#begun += bytes.length - at;
         return;
       }
@@ -225,7 +226,7 @@ export class Relay {
   }
 
   /** Called periodically. Returns the socket if the other node has owed a reply in silence for `limitMs`. */
-  silentSocket(now: number, limitMs: number): Socket | undefined {
+  silentSocket(now: number, limitMs: number, slowMs = Number.POSITIVE_INFINITY): Socket | undefined {
     const socket = this.#socket;
     if (socket === undefined) return undefined;
     const isOwed = this.#sent.first?.isPatient === false;
@@ -233,6 +234,7 @@ export class Relay {
     const traffic = socket.bytesRead + Math.floor((socket.bytesWritten - socket.writableLength) / LONG_REPLY);
     if (!isOwed || traffic !== this.#traffic) this.#activeAt = now;
     this.#traffic = traffic;
+    if (now - this.#activeAt > slowMs) this.#host.onSlow?.();
     return now - this.#activeAt > limitMs ? socket : undefined;
   }
 

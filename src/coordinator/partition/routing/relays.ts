@@ -1,7 +1,7 @@
 /**
  * This node's relays (relay.ts): its connections that carry clients' requests to other groups. Clients with the same
- * database, protocol and hop count share one for each group. A request that may take long gets one for itself.
- * While a client's script or transaction is in flight, all its requests take such relays, which keeps them in order.
+ * database, protocol and hop count share one for each group. A request that is long, may block or needs its user's
+ * rules borrows one for itself, when its client has no other in flight.
  */
 
 import type { Socket } from 'node:net';
@@ -12,7 +12,6 @@ import { GROUP_LOST, lookupsWait } from '../../../acceptor/clients/misses.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import type { ConnectionRecords } from '../../../acceptor/connection/connection-records.js';
 import type { Environment } from '../../../acceptor/environment.js';
-import { debugAssert, IS_DEBUG } from '../../../base/assert.js';
 import { MISS_WAIT_MS } from '../../../rings/messages/trouble.js';
 import { abort, ticketOf } from '../links/dial.js';
 import type { Links } from '../links/links.js';
@@ -45,8 +44,6 @@ export interface BorrowedRelay {
 export interface ExclusiveRelay extends BorrowedRelay {
   /** Whether the client still has the protocol, database and rights that the relay was opened with. */
   readonly fits: () => boolean;
-  /** Like `fits`, but without the rights, which another client can change at any time. */
-  readonly hasSettings: () => boolean;
 }
 
 interface Purpose {
@@ -75,52 +72,19 @@ export class Relays {
   readonly #destinations = new Map<GroupId, Destination>();
   readonly #all = new Set<Relay>();
   readonly #links = new WeakMap<Socket, BrokenLink>();
-  /** The clients that have relays of their own, until all their forwarded requests are answered. */
-  readonly #own = new Map<Connection, Map<GroupId, ExclusiveRelay>>();
   #map: ClusterMap | undefined;
 
   constructor(options: RelaysOptions) {
     this.#options = options;
   }
 
-  /** Whether a request on `own` would follow the client's requests in flight, and have its present rights. */
-  mayOwn(sender: Connection): boolean {
-    const own = this.#own.get(sender);
-    return own === undefined ? sender.forwarded.count === 0 : [...own.values()].every(({ fits }) => fits());
-  }
-
-  /** Whether the client has its own relay to this group, and to no other. */
-  ownsOnly(group: GroupId, sender: Connection): boolean {
-    const own = this.#own.get(sender);
-    return own?.size === 1 && own.has(group);
-  }
-
-  /** Whether the other nodes check the client's next requests against its user's rules. */
-  isRestricted(sender: Connection): boolean {
-    return sender.user?.isUnrestricted === false && this.#own.has(sender);
-  }
-
-  /** The caller must count its request in `Connection.forwarded`. */
-  own(group: GroupId, sender: Connection): Relay {
-    const own = this.#own.get(sender) ?? new Map<GroupId, ExclusiveRelay>();
-    const exclusive = own.get(group) ?? this.exclusive(group, sender, sender.user);
-    if (IS_DEBUG) debugAssert(exclusive.hasSettings(), "a client's own relay has the client's database and protocol");
-    this.#own.set(sender, own.set(group, exclusive));
-    return exclusive.relay;
-  }
-
   /** Call when a forwarded request has been answered. After the last one, the client may take other relays. */
   releaseSender(sender: Connection): void {
-    if (sender.forwarded.count !== 0) return;
-    if (this.#own.size !== 0) {
-      for (const { end } of this.#own.get(sender)?.values() ?? []) end();
-      this.#own.delete(sender);
-    }
-    if (awaitsForwarded(sender)) sender.endWait(FORWARDED_REPLIES);
+    if (sender.forwarded.count === 0 && awaitsForwarded(sender)) sender.endWait(FORWARDED_REPLIES);
   }
 
   shared(group: GroupId, sender: Connection): Relay {
-    if (this.#own.size !== 0 && this.#own.has(sender)) return this.own(group, sender);
+    sender.forwarded.noteGroup(group);
     const { records } = this.#options;
     const { shared } = this.#destination(group);
     const key = (records.database(sender) << 16) | (records.protocol(sender) << 8) | sender.hops;
@@ -139,9 +103,10 @@ export class Relays {
   /** With `user`, the other node applies that user's rules, also to what a script does. */
   exclusive(group: GroupId, sender: Connection, user?: User): ExclusiveRelay {
     const [settings, rules] = [this.#settings(sender), rulesOf(user)];
-    const hasSettings = (): boolean => this.#settings(sender).every((word, i) => word === settings[i]);
-    const fits = (): boolean => hasSettings() && rulesOf(sender.user).join(' ') === rules.join(' ');
-    return { ...this.#borrow(group, [...settings, ...rules], false), fits, hasSettings };
+    const fits = (): boolean =>
+      this.#settings(sender).every((word, i) => word === settings[i]) &&
+      rulesOf(sender.user).join(' ') === rules.join(' ');
+    return { ...this.#borrow(group, [...settings, ...rules], false), fits };
   }
 
   /** Like `exclusive`, for slot locks, which no other member can grant. */
@@ -185,7 +150,7 @@ export class Relays {
     return JSON.stringify([group?.leader, group?.nodes.map(({ address }) => address)]);
   }
 
-  #open(group: GroupId, purpose: Purpose, onLongReply?: () => void): Relay {
+  #open(group: GroupId, purpose: Purpose, onSlow?: () => void): Relay {
     const relay: Relay = new Relay({
       elapsed: this.#options.elapsed,
       afterTurn: this.#options.afterTurn,
@@ -193,7 +158,7 @@ export class Relays {
       downError: () => (this.#options.links.isLost(group) ? GROUP_LOST : GROUP_DOWN),
       connect: () => this.#connectPatiently(group, purpose, relay),
       awaitOutcomes: (socket) => this.#options.links.awaitOutcomes(this.#links.get(socket) as BrokenLink),
-      ...(onLongReply && { onLongReply }),
+      ...(onSlow && { onSlow }),
     });
     this.#all.add(relay);
     return relay;
@@ -281,7 +246,7 @@ export class Relays {
     links.review();
     for (const relay of this.#all) {
       if (relay.isClosed && relay.isIdle) this.#all.delete(relay);
-      const socket = relay.silentSocket(now, links.times.requestMs);
+      const socket = relay.silentSocket(now, links.times.requestMs, links.times.answerMs);
       if (socket === undefined) continue;
       links.liveness.noteFailure(links.addressOf((this.#links.get(socket) as BrokenLink).node));
       abort(socket);

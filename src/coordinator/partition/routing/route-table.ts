@@ -20,10 +20,12 @@ import {
   PLACE_SCATTERED,
   PLACE_SLOT,
   ROUTES_BINS,
+  ROUTES_BUNDLE,
   ROUTES_DIVIDED,
   ROUTES_LOCKS,
   ROUTES_NEAR,
   ROUTES_RECORDS,
+  ROUTES_SCRIPTS,
   ROUTES_SIZE,
   ROUTES_WRITTEN_AT,
 } from '../../../engine/layout/routes.js';
@@ -54,6 +56,8 @@ export class RouteTable {
   #routes = Buffer.alloc(0);
   /** The group that each route number stands for. */
   #owners: GroupId[] = [];
+  /** The table at ROUTES_SCRIPTS may have entries. */
+  #hasScripts = true;
 
   constructor(engine: Engine) {
     this.#engine = engine;
@@ -78,6 +82,7 @@ export class RouteTable {
     this.isDivided = hasSlotRules || numbered.some((route) => route !== ROUTE_HERE);
     this.#engine.bytes.set(numbered, this.address + ROUTES_BINS);
     this.#engine.bytes[this.address + ROUTES_DIVIDED] = Number(this.isDivided);
+    this.forgetScripts();
     this.#markNear(near.map((group) => owners.indexOf(group)));
     // Holders may have had the slots that have just arrived.
     if (hasChanged) this.markAllWritten();
@@ -109,6 +114,22 @@ export class RouteTable {
   markAllWritten(): void {
     const start = (this.address + ROUTES_WRITTEN_AT) >>> 2;
     this.#engine.unsigned.fill(monotonic(), start, start + DATABASE_LOCKS);
+  }
+
+  /** Lets the framer forward a script to this group, until `forgetScripts`. `name` is its digest or a short source. */
+  enterScript({ id }: Command, name: Uint8Array, group: GroupId, traits: number): void {
+    const route = this.#owners.indexOf(group, ROUTE_ELSEWHERE);
+    if (route < 0 || !this.isDivided) return;
+    this.#hasScripts = true;
+    this.#engine.bytes.set(name, this.address + ROUTES_BUNDLE);
+    // Its runs in this group then need not wait for those in that one, unless it pushes.
+    for (const one of [route, ROUTE_HERE]) this.#engine.exports.enterScript(id, one, name.length, traits);
+  }
+
+  forgetScripts(): void {
+    if (!this.#hasScripts || this.address === 0) return;
+    this.#hasScripts = false;
+    this.#engine.bytes.fill(0, this.address + ROUTES_SCRIPTS, this.address + ROUTES_SIZE);
   }
 
   #markNear(routes: readonly number[]): void {

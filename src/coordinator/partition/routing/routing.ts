@@ -92,7 +92,7 @@ export class Routing {
     this.incoming = new IncomingLinks(server);
     this.table = new RouteTable(engine);
     this.crossSlot = new CrossSlot(server, this.table);
-    this.singles = new SingleForwarder(server, relays);
+    this.singles = new SingleForwarder(server, relays, this.table);
     this.#forwarder = new Forwarder(server, this.table, relays, () => this.locks);
     groups.onChange((change) => {
       if (change?.type === 'close') this.#breakGuards();
@@ -341,6 +341,8 @@ export class Routing {
   /** Called periodically. */
   review(): void {
     this.incoming.review();
+    // A group may evict a script, and only the acceptor can send its source again.
+    this.table.forgetScripts();
     this.singles.relays.review();
   }
 

@@ -5,22 +5,25 @@
  */
 
 import { setTimeout as after } from 'node:timers/promises';
+import type { User } from '../../../acceptor/acl/user.js';
 import { type BlockEnd, UNBLOCKED } from '../../../acceptor/clients/blocked.js';
 import type { Client } from '../../../acceptor/clients/client.js';
 import { type Answer, Displaced, Pieces } from '../../../acceptor/clients/handler.js';
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
 import { nameOf } from '../../../acceptor/clients/tracking/tracking.js';
-import type { Connection, WaitReason } from '../../../acceptor/connection/connection.js';
+import type { Connection } from '../../../acceptor/connection/connection.js';
 import { encodeReply } from '../../../acceptor/connection/resp.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import { atOnce } from '../../../acceptor/scheduling/slices.js';
 import { takeBytes } from '../../../acceptor/shards/reference.js';
 import { ARGS_AT_ONCE } from '../../../acceptor/turn/acceptor-requests.js';
+import { signals } from '../../../config/commands/blocking.js';
 import { eachKey, isWord } from '../../../config/commands/find-keys.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import type { Command } from '../../../config/commands/table.js';
+import { SCRIPT_KNOWN, SCRIPT_PUSHES, SCRIPT_WRITES } from '../../../engine/layout/routes.js';
 import { Failure, type Value } from '../../../rings/messages/value.js';
 import { RELAY_LIBRARY } from '../links/dial.js';
 import type { GroupId } from '../protocol/map.js';
@@ -38,7 +41,8 @@ import {
 } from './call.js';
 import type { Relay } from './relay.js';
 import type { Relays } from './relays.js';
-import { FORWARDED_REPLIES, waitAtLimit } from './send-window.js';
+import type { RouteTable } from './route-table.js';
+import { waitAtLimit, waitForReplies } from './send-window.js';
 import { divide, join, type Share } from './split.js';
 
 /** A longer request gets a relay of its own. */
@@ -49,21 +53,26 @@ const INVALIDATED_MAX = 1024;
 const OPTIONS_MAX = 64;
 export const SCRIPT_MAX = 1024 ** 2;
 /** A relay remembers far fewer scripts than the other node's cache holds. */
-const KNOWN_SCRIPTS_MAX = 64;
+const KNOWN_SCRIPTS_MAX = 128;
 /** Returns a blocking command to the node of its client, with its arguments as they are now, in base64. */
 const ROUTE_AGAIN = 'TRYAGAIN route this again: ';
 /** That node may have yet to hear of the move. */
 const ROUTE_AGAIN_MS = 10;
-
-/** No later request may overtake a script that is sent again with its source. */
-const FORWARDED_SOURCE: WaitReason = { ...FORWARDED_REPLIES };
 
 export type ForwardingParts = RequestParts & SchedulingParts & ClientParts & Pick<TrackingParts, 'tracking'>;
 
 export type SingleParts = ForwardingParts & {
   /** Looks up a script by its digest, or else adds it to this node's cache. One byte per character. */
   readonly sourceOf: (text: string, isSha: boolean) => string | undefined;
+  /** The commands that a script may call. Undefined unless it keeps to its declared keys for certain. */
+  readonly callsOf: (command: Command, args: readonly Uint8Array[]) => readonly Command[] | undefined;
 };
+
+/** Whether a user who may run a script on its declared keys may also make these calls on them. */
+function allowsAll({ selectors: [root, other] }: User, calls: readonly Command[] | undefined): boolean {
+  const isAllowed = (call: Command): boolean => call.group !== 'pubsub' && root.allowsCommand(call, undefined);
+  return other === undefined && calls?.every(isAllowed) === true;
+}
 
 const mayBlock = (command: Command, args: readonly Uint8Array[]): boolean =>
   command.flags.has('blocking') &&
@@ -81,6 +90,8 @@ export const isShort = (args: readonly Uint8Array[]): boolean =>
 /** Whether the client has sent nothing after its `count` oldest unanswered requests, which may then be sent again. */
 export const isLone = (sender: Connection, count = 1): boolean =>
   sender.exchanges.length + sender.staged <= count && !sender.command.isRunning;
+
+type Script = readonly [command: Command, args: readonly Uint8Array[]];
 
 /** This node's group, and how to run its share of a request. */
 export interface Here {
@@ -107,24 +118,19 @@ export async function runShare(sender: Connection, run: () => Answer | Promise<A
 
 export class SingleForwarder {
   readonly #server: SingleParts;
+  readonly #table: RouteTable;
   readonly relays: Relays;
 
-  constructor(server: SingleParts, relays: Relays) {
+  constructor(server: SingleParts, relays: Relays, table: RouteTable) {
     this.#server = server;
+    this.#table = table;
     this.relays = relays;
   }
 
   /** Resolves to the last reply. */
-  async ask(
-    relay: Relay,
-    sender: Connection,
-    requests: Iterable<Words>,
-    how: CallOptions,
-    onSent?: () => void,
-  ): Promise<Received> {
+  async ask(relay: Relay, sender: Connection, requests: Iterable<Words>, how: CallOptions): Promise<Received> {
     const call = new Call(sender, await this.#server.slices.run(encodeRequests(requests)), how);
     relay.send(call);
-    onSent?.();
     return call.reply;
   }
 
@@ -164,45 +170,45 @@ export class SingleForwarder {
     }
   }
 
-  /** Whether the client's current request may use `pipelined`. */
-  mayPipeline(sender: Connection): boolean {
-    return sender.onProposed !== undefined && this.relays.mayOwn(sender);
-  }
-
-  /** Has `send` use the client's own relay. Once that calls `pass`, the client's later requests go on. */
-  async pipelined(
-    group: GroupId,
-    sender: Connection,
-    send: (relay: Relay, pass: () => void) => Promise<Received>,
-  ): Promise<Answer> {
-    sender.forwarded.add(1);
-    try {
-      return answerOf(await send(this.relays.own(group, sender), () => sender.onProposed?.(true)));
-    } finally {
-      sender.forwarded.add(-1);
-      this.relays.releaseSender(sender);
-    }
-  }
-
-  /** A script cannot be sent again behind later requests, so each relay gets its source the first time. */
-  #forwardScript(group: GroupId, sender: Connection, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
-    const how = { writes: mayWrite(command) };
-    const whole = this.withSource(command, args);
-    return this.pipelined(group, sender, async (relay, pass) => {
-      const { scripts } = relay;
-      const sha = whole[0] === command.name ? undefined : nameOf(args[0] as Uint8Array);
-      if (sha === undefined || !scripts.has(sha)) {
-        if (scripts.size === KNOWN_SCRIPTS_MAX) scripts.clear();
-        if (sha !== undefined) scripts.add(sha);
-        return this.ask(relay, sender, [whole], how, pass);
-      }
-      const reply = await this.ask(relay, sender, [[command.name, args]], how, pass);
-      if (!begins(reply, '-NOSCRIPT')) return reply;
+  /**
+   * A script cannot be sent again behind later requests, so each relay gets its source the first time. `whole` is from
+   * `withSource`.
+   */
+  async #forwardScript(group: GroupId, client: Client, [command, args]: Script, whole: Words): Promise<Answer> {
+    const sender = client.connection;
+    const runsAlone = sender.onProposed === undefined;
+    const send = async (words: Words): Promise<Received> =>
+      (await this.scatter(sender, [groupRequest(group, [words], mayWrite(command))]))[0][0] as Received;
+    const { scripts } = this.relays.shared(group, sender);
+    const sha = whole[0] === command.name ? undefined : nameOf(args[0] as Uint8Array);
+    const isKnown = sha !== undefined && scripts.has(sha);
+    if (!isKnown && scripts.size === KNOWN_SCRIPTS_MAX) scripts.clear();
+    if (sha !== undefined) scripts.add(sha);
+    let reply = await send(isKnown ? [command.name, args] : whole);
+    if (isKnown && begins(reply, '-NOSCRIPT')) {
       scripts.clear();
-      if (!isLone(sender)) return reply;
-      sender.wait(FORWARDED_SOURCE);
-      return this.ask(relay, sender, [whole], how, () => sender.endWait(FORWARDED_SOURCE));
-    });
+      if (!runsAlone && !isLone(sender)) return answerOf(reply);
+      const repeated = send(whole);
+      // The keys may have moved meanwhile, so a later request could overtake it.
+      waitForReplies(sender);
+      reply = await repeated;
+    }
+    if (errorOf(reply) === undefined) this.#enterScript(group, [command, args]);
+    this.forbidCaching(client, command, args);
+    return answerOf(reply);
+  }
+
+  /** Lets the framer forward the script's next runs. */
+  #enterScript(group: GroupId, [command, args]: Script): void {
+    const calls = this.#server.callsOf(command, args);
+    if (calls === undefined) return;
+    const traits = SCRIPT_KNOWN | (mayWrite(command) ? SCRIPT_WRITES : 0) | (calls.some(signals) ? SCRIPT_PUSHES : 0);
+    this.#table.enterScript(command, args[0] as Uint8Array, group, traits);
+  }
+
+  /** The other node does not check what a script on a shared relay does against the user's rules. */
+  #needsRules({ user }: Connection, script: Script): boolean {
+    return user?.isUnrestricted === false && !allowsAll(user, this.#server.callsOf(...script));
   }
 
   /** Sends one request, which the other node does not check against the user's rules. It overlaps unless it is long. */
@@ -248,8 +254,9 @@ export class SingleForwarder {
 
   async forward(group: GroupId, client: Client, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
     const { connection } = client;
-    if (runsScript(command) && this.mayPipeline(connection))
-      return this.#forwardScript(group, connection, command, args);
+    const whole = this.withSource(command, args);
+    if (runsScript(command) && isShort(whole[1] as Uint8Array[]) && !this.#needsRules(connection, [command, args]))
+      return this.#forwardScript(group, client, [command, args], whole);
     const how = { writes: mayWrite(command), isPatient: mayBlock(command, args) };
     // A wait that went through this node would fail when this node stops.
     if (how.isPatient && connection.hops !== 0 && client.libraryName === RELAY_LIBRARY)
@@ -257,7 +264,6 @@ export class SingleForwarder {
     if (connection.exchanges.length !== 0) await this.afterEarlier(connection);
     const { relay, end } = this.relays.exclusive(group, connection, connection.user);
     const sent = this.ask(relay, connection, [[command.name, args]], how);
-    const whole = this.withSource(command, args);
     let reply = how.isPatient ? await this.#whileBlocked(client, relay, sent) : await sent;
     if (whole[0] !== command.name && begins(reply, '-NOSCRIPT'))
       reply = await this.ask(relay, connection, [whole], how);

@@ -78,7 +78,8 @@ export class QuickScripts {
       const run = this.#mayTake(connection) ? this.#readOne(client, frame, kind) : undefined;
       if (run === undefined) return false;
       client.lastLocal = command;
-      new QuickRequest(this.#server, client, command, run).submit();
+      const request = new QuickRequest(this.#server, client, command, run);
+      if (!this.#commitsAtOnce(request)) request.submit();
       this.#kind = kind;
       connection.runsScripts = true;
       return true;
@@ -110,6 +111,17 @@ export class QuickScripts {
       if (input.at === input.end) from++;
     }
     return answered === 0 || hasAborted ? 'framer' : 'burst';
+  }
+
+  /** On a single node with a log, a lone script is a burst of one. Returns whether it has been answered. */
+  #commitsAtOnce(request: QuickRequest): boolean {
+    const { replication, loggedUnits, dispatcher } = this.#server;
+    if (replication() === undefined || !loggedUnits.requests.commitsAlone) return false;
+    if (!request.client.connection.isDoneHere || !dispatcher.order.isAllPlaced) return false;
+    this.#keys.clear();
+    const isAnswered = loggedUnits.requests.burst([request], this.#keys)?.answered === 1;
+    request.isProbe = false;
+    return isAnswered;
   }
 
   #mayTake(connection: Connection): boolean {

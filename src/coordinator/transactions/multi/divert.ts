@@ -12,7 +12,7 @@ import { wakes } from '../../../config/commands/blocking.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import { type Command, subcommandByName } from '../../../config/commands/table.js';
 import { ROUTE_HERE, ROUTE_WAIT } from '../../../engine/layout/bins.js';
-import { COMMAND_FEEDS, COMMAND_LOCAL, COMMAND_UNIT, COMMAND_WRITE } from '../../../engine/layout/command.js';
+import { COMMAND_FEEDS, COMMAND_LOCAL, COMMAND_UNIT } from '../../../engine/layout/command.js';
 import {
   PLACE_AWAY,
   PLACE_CROSS,
@@ -40,6 +40,8 @@ type Parts = TransactionParts;
 
 /** A queue up to this size is encoded in one step. */
 const SHORT_BYTES = 64 * 1024;
+/** The same for the commands of a queue with scripts, which are sent with their sources. */
+const SHORT_SCRIPTS = 64;
 
 interface Queued {
   readonly command: Command;
@@ -78,26 +80,26 @@ export function staysHere(server: Parts, { connection, watcher }: Client, queue:
   return true;
 }
 
-/** Under `cluster-cross-slot refuse`, the manual promises that a writing transaction waits for earlier plain commands. */
-export function mayOverlapPlain({ routing }: Parts, client: Client): boolean {
-  return !client.connection.queue?.has(COMMAND_LOCAL | (routing.crossSlot.splits(client) ? 0 : COMMAND_WRITE));
-}
+/** The acceptor's commands among those without keys. */
+const onAcceptor = (keyless: ReadonlySet<Command>): Command[] =>
+  [...keyless].filter(({ place }) => place === 'acceptor');
+
+const isPortable = ({ name }: Command): boolean => PORTABLE.includes(name);
 
 /**
- * Whether the transaction may start while earlier requests are in flight on the client's own relays. One with SELECT,
- * HELLO or AUTH may not, because later requests would take those relays, which keep their database, protocol and user.
- * One with a PUBLISH may only if it follows all those requests on one relay, or its message could overtake them.
+ * Whether the transaction may start while earlier requests are in flight to other groups. One with SELECT, HELLO or AUTH
+ * may not, because later requests would take other relays. One with a PUBLISH may only if it follows all those requests
+ * on one relay, or its message could overtake them.
  */
-export function mayOverlapOwn(server: Parts, { connection }: Client): boolean {
-  const { queue } = connection;
-  if (connection.forwarded.count === 0 || !queue?.has(COMMAND_LOCAL)) return true;
-  const { table, singles } = server.routing;
+export function mayOverlap(server: Parts, { connection, watcher }: Client): boolean {
+  const { queue, forwarded } = connection;
+  if (watcher !== undefined) return false;
+  if (forwarded.count === 0 || !queue?.has(COMMAND_LOCAL)) return true;
   const { place, keyless } = locateAll(server, queue, server.acceptor.records.database(connection));
-  const onAcceptor = [...keyless].filter((command) => command.place === 'acceptor');
-  if (onAcceptor.length === 0) return true;
-  if (!onAcceptor.every(({ name }) => PORTABLE.includes(name))) return false;
+  const own = onAcceptor(keyless);
+  if (own.length === 0) return true;
   const isForwarded = (place & (PLACE_AWAY | PLACE_CROSS)) === PLACE_AWAY && routeOf(place) !== ROUTE_WAIT;
-  return isForwarded && singles.relays.ownsOnly(table.ownerOf(routeOf(place)), connection);
+  return own.every(isPortable) && isForwarded && forwarded.soleGroup === server.routing.table.ownerOf(routeOf(place));
 }
 
 /**
@@ -157,14 +159,17 @@ function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
     return async () => new Raw(Buffer.from(nullReply(server, client)));
   if (remote !== undefined) return () => execElsewhere(server, client, queue, remote);
   return routing.planFor(connection, place, (group) => {
-    // A shared relay takes only what is short, and needs no check of the user's rules.
-    const isPlain = mayOverlapPlain(server, client) && queue.bytes <= SHORT_BYTES && (place & PLACE_REACHING) === 0;
-    if (watcher === undefined && isPlain && !mayHaveLostRights(server, connection, queue))
-      return execShared(server, client, queue, group);
-    return watcher === undefined && routing.singles.mayPipeline(connection)
-      ? execPipelined(server, client, queue, group)
+    const isPlain = watcher === undefined && (place & PLACE_REACHING) === 0 && onAcceptor(keyless).every(isPortable);
+    return isPlain && mayShareRelay(server, connection, queue)
+      ? execShared(server, client, queue, group)
       : execElsewhere(server, client, queue, routing.singles.relays.exclusive(group, connection, connection.user));
   });
+}
+
+/** A shared relay takes only what is short, and needs no check of the user's rules. */
+function mayShareRelay(server: Parts, connection: Connection, queue: CommandQueue): boolean {
+  if (queue.bytes > SHORT_BYTES || mayHaveLostRights(server, connection, queue)) return false;
+  return !queue.has(COMMAND_UNIT) || (queue.length <= SHORT_SCRIPTS && connection.user?.isUnrestricted !== false);
 }
 
 function hasReachingScript(server: Parts, queue: CommandQueue): boolean {
@@ -214,22 +219,12 @@ function readQueued({ acceptor }: Parts, queue: CommandQueue, frame: number): Qu
 async function execShared(server: Parts, client: Client, queue: CommandQueue, group: GroupId): Promise<Answer> {
   const how = { writes: false };
   const requests = [...requestsOf(server, client, queue, how)];
-  queue.free();
-  detachQueue(server, client.connection);
+  // A transaction that runs alone may come back to be split.
+  if (client.connection.onProposed !== undefined) {
+    queue.free();
+    detachQueue(server, client.connection);
+  }
   return answerOf(await server.routing.singles.send(client.connection, groupRequest(group, requests, how.writes)));
-}
-
-function execPipelined(server: Parts, client: Client, queue: CommandQueue, group: GroupId): Promise<Answer> {
-  const { singles } = server.routing;
-  const { connection } = client;
-  const how = { writes: false, count: queue.length + 2 };
-  return singles.pipelined(group, connection, (relay, pass) =>
-    singles.ask(relay, connection, requestsOf(server, client, queue, how), how, () => {
-      queue.free();
-      detachQueue(server, connection);
-      pass();
-    }),
-  );
 }
 
 async function execElsewhere(

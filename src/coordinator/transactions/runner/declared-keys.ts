@@ -3,8 +3,7 @@
  * turn out to need splitting, so its client's later requests need not wait for it. Nor can it deadlock.
  * Any doubt counts against it.
  */
-import { wakes } from '../../../config/commands/blocking.js';
-import { commandByName } from '../../../config/commands/table.js';
+import { type Command, commandByName } from '../../../config/commands/table.js';
 import { parse } from '../../lua/syntax/parser.js';
 import { type Expression, isMultiple, type Statement, type Variable } from '../../lua/syntax/tree.js';
 import { MAY_REACH } from '../../partition/routing/refusals.js';
@@ -22,18 +21,16 @@ type UsedKeys = readonly number[] | 'any' | undefined;
 
 interface Verdict {
   readonly keys: UsedKeys;
-  readonly callsPush: boolean;
+  /** The commands that it may call. Undefined like `keys`. */
+  readonly calls: readonly Command[] | undefined;
 }
 
-const IN_DOUBT: Verdict = { keys: undefined, callsPush: true };
+const IN_DOUBT: Verdict = { keys: undefined, calls: undefined };
 const verdicts = new WeakMap<Code, Verdict>();
 
 export const usedKeys = (code: Code): UsedKeys => verdicts.getOrInsertComputed(code, examine).keys;
 
-export const keepsToDeclaredKeys = (code: Code): boolean => usedKeys(code) !== undefined;
-
-/** Whether it may call a command that other clients wait for. */
-export const callsPush = (code: Code): boolean => verdicts.getOrInsertComputed(code, examine).callsPush;
+export const callsOf = (code: Code): Verdict['calls'] => verdicts.getOrInsertComputed(code, examine).calls;
 
 function examine({ source }: Code): Verdict {
   if (source.length > SOURCE_MAX) return IN_DOUBT;
@@ -45,7 +42,7 @@ function examine({ source }: Code): Verdict {
     return IN_DOUBT;
   }
   const used = [...examination.used];
-  return { keys: used.every((index) => typeof index === 'number') ? used : 'any', callsPush: examination.callsPush };
+  return { keys: used.every((index) => typeof index === 'number') ? used : 'any', calls: [...examination.calls] };
 }
 
 const isGlobal = (node: Expression, name: string): boolean => node.kind === 'global' && node.name === name;
@@ -64,7 +61,7 @@ class Examination {
   readonly #keys = new Map<Variable, unknown>();
   /** The same for the keys of the calls. */
   readonly used = new Set<unknown>();
-  callsPush = false;
+  readonly calls = new Set<Command>();
 
   /** Checks the nodes in the fields or elements of `parent`. A variable refers back to its function, and is skipped. */
   allowsAll(parent: object): boolean {
@@ -79,7 +76,7 @@ class Examination {
       case 'global':
         return !DOUBTFUL.includes(node.name);
       case 'index':
-        if (libraryField(node) !== undefined) return !isCaller(node);
+        if (libraryField(node) !== undefined) return !isCaller(node) && libraryField(node) !== 'acl_check_cmd';
         return this.allowsAll(this.#isKey(node) ? [node.key] : node);
       case 'unary':
         return isGlobal(node.operand, 'KEYS') || this.allowsAll(node);
@@ -112,7 +109,7 @@ class Examination {
     const command = commandByName(String(constantOf(words[0])));
     if (command === undefined || command.subcommands.size !== 0 || coversDatabase(command)) return false;
     if (command.name === 'select' || MAY_REACH.includes(command.name)) return false;
-    this.callsPush ||= wakes(command) || command.group === 'pubsub';
+    this.calls.add(command);
     return command.keys.every(({ first, last, step, counted, keyword }) => {
       if (counted !== undefined || keyword !== undefined || (last < 0 && isMultiple(words.at(-1)))) return false;
       const end = last < 0 ? words.length + last : first + last;

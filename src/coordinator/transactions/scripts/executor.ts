@@ -18,7 +18,7 @@ import { assert } from '../../../base/assert.js';
 import { type Command, commandById } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { REACH_FLAGS } from '../runner/flags.js';
-import type { ScriptResult } from '../runner/run.js';
+import type { Code, ScriptResult } from '../runner/run.js';
 import type { Execution } from '../scheduler/execution.js';
 import type { Units } from '../scheduler/units.js';
 import type { Inline } from './inline.js';
@@ -82,6 +82,12 @@ export class ScriptExecutor implements ExecutorParts {
   async load(): Promise<void> {
     const loaded = await import('./inline.js');
     this.inline ??= new loaded.Inline();
+  }
+
+  /** See runner/declared-keys.ts. A node that only forwards scripts loads Lua for this. A failure shows in their runs. */
+  callsOf(code: Code): readonly Command[] | undefined {
+    if (this.inline === undefined) this.load().catch(() => {});
+    return this.inline?.callsOf(code);
   }
 
   /** Ends all scripts and threads. The log and the connections must be closed. */

@@ -7,7 +7,7 @@
 import { performance } from 'node:perf_hooks';
 import type { Command } from '../../../config/commands/table.js';
 import type { Supervisor } from '../../lua/index.js';
-import { callsPush, keepsToDeclaredKeys, usedKeys } from '../runner/declared-keys.js';
+import { callsOf, usedKeys } from '../runner/declared-keys.js';
 import type { ScriptHost, ScriptResult } from '../runner/run.js';
 import type { Execution } from '../scheduler/execution.js';
 import { Abort, type AbortReason } from '../session/abort.js';
@@ -102,9 +102,8 @@ export class Inline implements ScriptHost, Supervisor {
 
   readonly beforeCompile = checkSourceSize;
   /** These are offered here because they need Lua's parser, which is loaded with this file. */
-  readonly keepsToDeclaredKeys = keepsToDeclaredKeys;
   readonly usedKeys = usedKeys;
-  readonly callsPush = callsPush;
+  readonly callsOf = callsOf;
 
   /**
    * Deep recursion needs the large stack of a script thread. An overflow in the engine would cost a shard its data, and

@@ -47,8 +47,8 @@ export interface ScriptsOptions {
     counts?: Counts,
   ) => string;
   readonly findFunction: (name: string) => Program | undefined;
-  /** See runner/declared-keys.ts. False until Lua is loaded. */
-  readonly keepsToDeclaredKeys: (code: Code) => boolean;
+  /** Undefined unless a script keeps to its declared keys (runner/declared-keys.ts), and until Lua is loaded. */
+  readonly callsOf: (code: Code) => readonly Command[] | undefined;
 }
 
 type Parts = EffectParts & RequestParts & Pick<ClusterParts, 'replication' | 'cluster' | 'groups'>;
@@ -65,19 +65,19 @@ export class Scripts {
   readonly cache: ScriptCache = new ScriptCache();
   readonly ask: ScriptsOptions['ask'];
   readonly findFunction: ScriptsOptions['findFunction'];
-  readonly keepsToDeclaredKeys: ScriptsOptions['keepsToDeclaredKeys'];
+  readonly callsOf: ScriptsOptions['callsOf'];
   /** DEBUG SET-DISABLE-DENY-SCRIPTS */
   allowsDebug = false;
   readonly #server: Parts;
   readonly effects: EffectQueue;
   #canCompile: boolean | undefined;
 
-  constructor(server: Parts, { ask, findFunction, keepsToDeclaredKeys }: ScriptsOptions) {
+  constructor(server: Parts, { ask, findFunction, callsOf }: ScriptsOptions) {
     this.#server = server;
     this.effects = new EffectQueue(server);
     this.ask = ask;
     this.findFunction = findFunction;
-    this.keepsToDeclaredKeys = keepsToDeclaredKeys;
+    this.callsOf = callsOf;
   }
 
   /** For EVAL, EVALSHA, FCALL and their _RO forms. `words` are the arguments, with one byte per character. */
@@ -147,7 +147,7 @@ export class Scripts {
     if (!routing.isDivided) return groups.isPartitioned ? UNDIVIDED : 0;
     const mode = routing.crossSlot.modeOf(client);
     if (mode !== 'split') return mode === undefined ? 0 : EXPECTS_ALL;
-    return functionName === undefined && this.keepsToDeclaredKeys(code) ? 0 : CONFINED;
+    return functionName === undefined && this.callsOf(code) !== undefined ? 0 : CONFINED;
   }
 
   /** Performs a committed run's effects and counts its error. Only the node that has the client does this. */

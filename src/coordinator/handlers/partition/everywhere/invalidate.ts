@@ -76,14 +76,14 @@ function send(context: Context, scope: Scope, count: number): Promise<Answer> {
 const isMoving = (state: GroupState | undefined): boolean => (state?.incoming ?? state?.outgoing) !== undefined;
 
 function mayOverlap({ server, connection, args }: Context, byRoute: ReadonlyMap<number, unknown>): boolean {
-  const { groups, routing, pause } = server;
+  const { groups, pause } = server;
   // The engine refuses an invalidation while any bin of the database is sealed.
   const isHandingOver = byRoute.has(ROUTE_WAIT) || (groups.state?.outgoing?.phase ?? 'copying') !== 'copying';
   if (isHandingOver || awaitsForwarded(connection) || pause.mode !== undefined || !isShort(args)) return false;
   if (connection.forwarded.count !== 0 && connection.hops === 0 && (isMoving(groups.state) || !byRoute.has(ROUTE_HERE)))
     return false;
   if (byRoute.size === 1 && byRoute.has(ROUTE_HERE)) return true;
-  return connection.hops === 0 && !routing.singles.relays.isRestricted(connection);
+  return connection.hops === 0;
 }
 
 async function follow(context: Context, scope: Scope): Promise<Answer> {

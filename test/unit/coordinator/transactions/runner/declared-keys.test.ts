@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { keepsToDeclaredKeys, usedKeys } from '../../../../../src/coordinator/transactions/runner/declared-keys.js';
+import { callsOf, usedKeys } from '../../../../../src/coordinator/transactions/runner/declared-keys.js';
 
 it.each([
   'return 1',
@@ -8,7 +8,7 @@ it.each([
   "for i = 1, #KEYS do redis.call('HSET', KEYS[i], unpack(ARGV)) end return redis.status_reply('OK')",
   "redis.call('MSET', KEYS[1], 'a', KEYS[2], 'b') redis.call('PUBLISH', ARGV[1], redis.call('TIME')[1])",
 ])('accepts %s', (source) => {
-  expect(keepsToDeclaredKeys({ sha: '', source })).toBe(true);
+  expect(callsOf({ sha: '', source })).toBeDefined();
 });
 
 it.each([
@@ -37,7 +37,7 @@ it.each([
   "return { a = function() return redis.call('GET', 'x') end }",
   'syntax error',
 ])('doubts %s', (source) => {
-  expect(keepsToDeclaredKeys({ sha: '', source })).toBe(false);
+  expect(callsOf({ sha: '', source })).toBeUndefined();
 });
 
 it.each([

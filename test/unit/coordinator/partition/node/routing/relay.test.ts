@@ -51,7 +51,7 @@ function bundleOf(requests: string): string {
 
 function setUp(reachable = Number.POSITIVE_INFINITY, outcomes = Promise.resolve()) {
   const peers: Peer[] = [];
-  const onLongReply = vi.fn();
+  const onSlow = vi.fn();
   const connect = async () =>
     peers.length < reachable ? (peers[peers.push(new Peer()) - 1] as unknown as Socket) : undefined;
   const relay = new Relay({
@@ -60,7 +60,7 @@ function setUp(reachable = Number.POSITIVE_INFINITY, outcomes = Promise.resolve(
     elapsed: () => 0,
     afterTurn: queueMicrotask,
     connect,
-    onLongReply,
+    onSlow,
     awaitOutcomes: () => outcomes,
   });
   /** Returns the replies, which fill in as they arrive. */
@@ -82,7 +82,7 @@ function setUp(reachable = Number.POSITIVE_INFINITY, outcomes = Promise.resolve(
     await waitFor(() => Boolean(peers[number]?.received));
     return peers[number] as Peer;
   };
-  return { relay, send, peer, onLongReply };
+  return { relay, send, peer, onSlow };
 }
 
 const UNKNOWN = expect.stringMatching(/^-UNKNOWNOUTCOME/);
@@ -202,11 +202,11 @@ test('does not replace a link that holds watches', async () => {
 });
 
 test('notices silence, and a reply that others should not queue behind', async () => {
-  const { relay, send, peer, onLongReply } = setUp();
+  const { relay, send, peer, onSlow } = setUp();
   send('a');
   const socket = await peer(0);
   expect([0, 100].map((now) => relay.silentSocket(now, 100))).toEqual([undefined, undefined]);
   socket.say(`$9000000\r\n${'x'.repeat(5_000_000)}`);
   expect([200, 300, 301].map((now) => relay.silentSocket(now, 100))).toEqual([undefined, undefined, socket]);
-  expect(onLongReply).toHaveBeenCalledOnce();
+  expect(onSlow).toHaveBeenCalledOnce();
 });
