@@ -52,6 +52,10 @@ function withInvalidationsLast(text: string): string {
   return text.replace(pattern, '') + [...new Set(text.match(pattern))].sort().join('');
 }
 
+/** A transaction that has had to wait for its client's next slice gets its invalidations before its reply too. */
+const withoutRepeats = (text: string): string =>
+  text.replace(/(?<=\+QUEUED )((?:>2 \$10 invalidate \*1 \$\d+ \S+ )+)(?=\*(?:(?!\+QUEUED).)*?\1)/g, '');
+
 async function open(isCluster: boolean, options: Options) {
   const servers = isCluster ? await ThreeNodes.make(options) : new OneServer(options);
   onTestFinished(() => servers.end());
@@ -75,7 +79,7 @@ async function open(isCluster: boolean, options: Options) {
     await admin.call('RPUSH', 'queue', 'last');
     const received = [await woken, await listener.run([])];
     for (const [i, one] of writers.entries()) received.push((i === writer ? replies : '') + (await one.run([])));
-    return isInOneTurn ? received : received.map(withInvalidationsLast);
+    return received.map(isInOneTurn ? withoutRepeats : withInvalidationsLast);
   };
   const calls = async () =>
     String(await admin.call('INFO', 'commandstats'))
