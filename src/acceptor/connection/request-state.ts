@@ -143,6 +143,8 @@ export class Forwarded extends InFlight {
   writing = 0;
   /** The group that all these requests have gone to. '' if they have gone to several, and undefined if there are none. */
   soleGroup: string | undefined;
+  /** The first of these requests was a plain command, and not a script or a transaction. */
+  beganPlain = false;
   /**
    * A bit for each slot that its later requests must not use yet: those of MGETs that may be repeated, and of batches that
    * wait for their locks (transactions/split). Undefined without such requests.
@@ -152,7 +154,8 @@ export class Forwarded extends InFlight {
   #spareSlots: Uint8Array | undefined;
   #awaited: { readonly count: number; readonly resolve: () => void } | undefined;
 
-  override add(count: number): void {
+  override add(count: number, isUnit = false): void {
+    if (this.count === 0) this.beganPlain = !isUnit;
     super.add(count);
     if (this.count === 0) this.soleGroup = undefined;
     if (this.#awaited?.count !== this.count) return;

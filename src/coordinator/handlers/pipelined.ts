@@ -64,7 +64,9 @@ export function isOrderedByLog(server: TransactionParts, connection: Connection,
   if (client === undefined || mustFollow(server, connection, command, request)) return false;
   const writes = command.flags.has('write');
   if (request.reason === LOCAL_UNROUTED)
-    return connection.hops === 0 && (runsScript(command) || (writes && isPlain(command)));
+    return runsScript(command)
+      ? server.routing.crossSlot.mayOverlap(client)
+      : connection.hops === 0 && writes && isPlain(command);
   if (request.reason === LOCAL_SPREAD) {
     // A write without keys concerns all groups.
     const isLocal = command.keys.length !== 0 || connection.forwarded.count === 0;
@@ -76,7 +78,7 @@ export function isOrderedByLog(server: TransactionParts, connection: Connection,
 function isOrderedExec(server: TransactionParts, client: Client): boolean {
   const { queue } = client.connection;
   if (queue?.has(COMMAND_WRITE | COMMAND_UNIT) !== true) return false;
-  return staysHere(server, client, queue) || (client.connection.hops === 0 && mayOverlap(server, client));
+  return staysHere(server, client, queue) || mayOverlap(server, client);
 }
 
 function isOrderedCommand(
@@ -87,7 +89,8 @@ function isOrderedCommand(
 ): boolean {
   const { routing } = server;
   // While another group has all keys, it also gets the scripts that declare none.
-  if (runsScript(command)) return routing.table.hasSlotRules || client.connection.hops === 0 || !routing.isDivided;
+  if (runsScript(command))
+    return routing.table.hasSlotRules || routing.crossSlot.mayOverlap(client) || !routing.isDivided;
   if (command.name === 'group') return client.isLink && isWord(request.args[0], 'invalidate');
   return isPublish(command) || command.name === 'multi';
 }
@@ -101,7 +104,7 @@ export function overlapsForwarded(server: TransactionParts, connection: Connecti
   const command = commandById(request.command) as Command;
   if (client === undefined || connection.isLeaderless || mustFollow(server, connection, command, request)) return false;
   if (connection.isMemcached) return reason === LOCAL_UNROUTED && command.name.endsWith('|store');
-  if (runsScript(command)) return true;
+  if (runsScript(command)) return server.routing.crossSlot.mayOverlap(client);
   if (command.name === 'exec') return mayOverlap(server, client);
   return command.name === 'multi' || isInvalidation(command) || (isPlain(command) && command.keys.length !== 0);
 }

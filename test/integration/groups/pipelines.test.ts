@@ -60,6 +60,14 @@ async function open(): Promise<RawClient> {
   return client;
 }
 
+/** Only then does the framer forward scripts. */
+async function split(): Promise<void> {
+  const set = (mode: string) =>
+    Promise.all(groups.nodes.map((node) => ask(node, 'CONFIG', 'SET', 'cluster-cross-slot', mode)));
+  await set('split');
+  onTestFinished(async () => void (await set('refuse')));
+}
+
 it("sends all clients' scripts, and their transactions with scripts, over one connection", async () => {
   const key = `${tagIn(1)}shared`;
   const clients = await Promise.all(Array.from({ length: 20 }, open));
@@ -74,6 +82,7 @@ it("sends all clients' scripts, and their transactions with scripts, over one co
 });
 
 it("applies a user's rules to a forwarded script that another client has just run", async () => {
+  await split();
   const [key, reset] = [`${tagIn(1)}rules`, "return redis.call('DEL', KEYS[1])"];
   const check = "return redis.acl_check_cmd('DEL', KEYS[1])";
   await ask(asked, 'ACL', 'SETUSER', 'counter', 'on', '>secret', `~${key}`, '+@scripting', '+incr');
@@ -113,6 +122,7 @@ it("lets no command pass its client's script here along with a forwarded one", {
 });
 
 it('does not run a script twice whose link breaks', async () => {
+  await split();
   const [client, key] = [await open(), `${tagIn(1)}once`];
   const slow = `for i = 1, tonumber(ARGV[1]) do end ${INCR}`;
   await client.call('EVAL', slow, 1, key, 1);

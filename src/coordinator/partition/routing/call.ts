@@ -218,6 +218,8 @@ export const answerOf = (reply: Received): Answer => (reply instanceof Failure ?
 export interface GroupRequest extends CallOptions {
   readonly group: GroupId;
   readonly chunks: readonly Uint8Array[];
+  /** It is a client's script or transaction. */
+  readonly isUnit?: boolean;
 }
 
 export function groupRequest(group: GroupId, requests: readonly Words[], writes: boolean): GroupRequest {

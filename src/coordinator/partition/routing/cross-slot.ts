@@ -44,6 +44,12 @@ export class CrossSlot {
     return this.modeOf(client) === 'split' && !client.isLink;
   }
 
+  /** Under `refuse`, the manual promises that a script or a writing transaction waits for earlier plain commands. */
+  mayOverlap(client: Client): boolean {
+    const { hops, forwarded } = client.connection;
+    return hops === 0 && (forwarded.count === 0 || !forwarded.beganPlain || this.splits(client));
+  }
+
   /** Returns CROSSSLOT, and counts it. */
   refuse(client: Client): Failure {
     const mode = client.isLink ? undefined : this.modeOf(client);

@@ -156,7 +156,7 @@ export class SingleForwarder {
       this.relays.shared(request.group, sender).send(call);
       return call.reply;
     });
-    sender.forwarded.add(1);
+    sender.forwarded.add(1, outgoing[0]?.isUnit);
     if (outgoing.length !== 0) waitAtLimit(sender);
     try {
       const own = runHere && (await runHere());
@@ -178,7 +178,9 @@ export class SingleForwarder {
     const sender = client.connection;
     const runsAlone = sender.onProposed === undefined;
     const send = async (words: Words): Promise<Received> =>
-      (await this.scatter(sender, [groupRequest(group, [words], mayWrite(command))]))[0][0] as Received;
+      (
+        await this.scatter(sender, [{ ...groupRequest(group, [words], mayWrite(command)), isUnit: true }])
+      )[0][0] as Received;
     const { scripts } = this.relays.shared(group, sender);
     const sha = whole[0] === command.name ? undefined : nameOf(args[0] as Uint8Array);
     const isKnown = sha !== undefined && scripts.has(sha);

@@ -12,7 +12,7 @@ import { wakes } from '../../../config/commands/blocking.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import { type Command, subcommandByName } from '../../../config/commands/table.js';
 import { ROUTE_HERE, ROUTE_WAIT } from '../../../engine/layout/bins.js';
-import { COMMAND_FEEDS, COMMAND_LOCAL, COMMAND_UNIT } from '../../../engine/layout/command.js';
+import { COMMAND_FEEDS, COMMAND_LOCAL, COMMAND_UNIT, COMMAND_WRITE } from '../../../engine/layout/command.js';
 import {
   PLACE_AWAY,
   PLACE_CROSS,
@@ -91,9 +91,11 @@ const isPortable = ({ name }: Command): boolean => PORTABLE.includes(name);
  * may not, because later requests would take other relays. One with a PUBLISH may only if it follows all those requests
  * on one relay, or its message could overtake them.
  */
-export function mayOverlap(server: Parts, { connection, watcher }: Client): boolean {
+export function mayOverlap(server: Parts, client: Client): boolean {
+  const { connection, watcher } = client;
   const { queue, forwarded } = connection;
   if (watcher !== undefined) return false;
+  if (queue?.has(COMMAND_WRITE | COMMAND_LOCAL) && !server.routing.crossSlot.mayOverlap(client)) return false;
   if (forwarded.count === 0 || !queue?.has(COMMAND_LOCAL)) return true;
   const { place, keyless } = locateAll(server, queue, server.acceptor.records.database(connection));
   const own = onAcceptor(keyless);
@@ -224,7 +226,8 @@ async function execShared(server: Parts, client: Client, queue: CommandQueue, gr
     queue.free();
     detachQueue(server, client.connection);
   }
-  return answerOf(await server.routing.singles.send(client.connection, groupRequest(group, requests, how.writes)));
+  const request = { ...groupRequest(group, requests, how.writes), isUnit: true };
+  return answerOf(await server.routing.singles.send(client.connection, request));
 }
 
 async function execElsewhere(
