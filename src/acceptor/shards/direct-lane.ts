@@ -7,7 +7,6 @@
  * Next: engine/command/execute.ts, then turn/reply-delivery.ts.
  */
 
-import { isDeepStrictEqual } from 'node:util';
 import { BATCH_SIZE } from '../../engine/layout/batch.js';
 import { ORDER_NONE, ORDER_TRAP } from '../../engine/layout/control.js';
 import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE, STATS } from '../../engine/layout/memory.js';
@@ -77,34 +76,25 @@ export class DirectLane {
       if (this.order !== ORDER_NONE) this.#injectFault();
       while (loader.step());
     } catch (error) {
-      this.#failJob(errorOf(error), [this.#port.senderOf(DIRECT_IN)], onFailure);
+      this.#failJob(errorOf(error), onFailure);
       loader.forgetLost();
       return true;
     }
-    this.#stepJob(nowMs, deliver, onFailure);
+    this.stepJob(nowMs, deliver, onFailure);
     return true;
   }
 
-  /** Runs up to so many steps of the jobs that the last batches have started. A short job then needs no other thread. */
-  stepJobs(steps: number, nowMs: number, deliver: Deliver, onFailure: OnDirectFailure): void {
-    const { exports } = this.#port.engine;
-    // Only the shard's thread reports the end of a batch from the log.
-    for (let left = steps; left > 0 && exports.wantsRescan() !== 0 && exports.suspendedLogged() === 0; left--)
-      if (!this.#stepJob(nowMs, deliver, onFailure)) return;
-  }
-
-  /** Returns false if the engine has failed. */
-  #stepJob(nowMs: number, deliver: Deliver, onFailure: OnDirectFailure): boolean {
+  /** Runs one step of the batch from DIRECT_IN, which must be the only suspended one. Returns false if the engine has failed. */
+  stepJob(nowMs: number, deliver: Deliver, onFailure: OnDirectFailure): boolean {
     const port = this.#port;
     const { exports, unsigned } = port.engine;
     const before = unsigned[this.#counted] as number;
-    const suspended = port.unanswered();
     let written: number;
     try {
       if (this.order !== ORDER_NONE) this.#injectFault();
       written = exports.runJobs(DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE, nowMs);
     } catch (error) {
-      this.#failJob(errorOf(error), suspended, onFailure);
+      this.#failJob(errorOf(error), onFailure);
       return false;
     }
     port.deliverAll(DIRECT_OUT, DIRECT_OUT + written, deliver);
@@ -113,15 +103,14 @@ export class DirectLane {
     return true;
   }
 
-  #failJob(error: Error, suspended: readonly LostBatch[], onFailure: OnDirectFailure): void {
+  #failJob(error: Error, onFailure: OnDirectFailure): void {
     this.#port.passKeyNotes();
     const { exports } = this.#port.engine;
     const changing = exports.isChanging() !== 0;
     if (!changing && exports.currentBatch() !== 0) exports.abandonBatch();
     else if (!changing && exports.firstLoad() !== 0) exports.abandonLoad(exports.firstLoad());
     // A batch that is still suspended is answered by the shard's thread, or fails when the shard is emptied.
-    const left = this.#port.unanswered();
-    const lost = suspended.filter((one) => !left.some((other) => isDeepStrictEqual(one, other)));
+    const lost = exports.suspendedBatches() === 0 ? [this.#port.senderOf(DIRECT_IN)] : [];
     onFailure(this.#port, { error, changing, lost });
   }
 

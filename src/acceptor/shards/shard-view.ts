@@ -11,7 +11,6 @@ export interface ShardView extends Keeper {
   deliverAll(start: number, end: number, deliver: Deliver): void;
   passKeyNotes(): void;
   senderOf(batch: number): LostBatch;
-  unanswered(): LostBatch[];
 }
 
 /** Called with the byte offset of each reply record, in the shard's memory. */

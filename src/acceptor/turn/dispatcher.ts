@@ -34,8 +34,6 @@ export type Dispatch = 'auto' | 'direct' | 'ring';
 const LANE_LAPSE_MS = 500;
 /** That many steps of KEYS cover about 4,000 keys, and take less than a slice. */
 const STEPS_AT_ONCE = 8;
-/** A step of a client's job takes about as long as it takes to wake the shard's thread. */
-const STEPS_IN_TURN = 2;
 /** A turn stops draining the rings after this many bytes of key notes, about 130 of them. */
 const NOTE_BYTES = 4 * 1024;
 /**
@@ -258,10 +256,7 @@ export class Dispatcher {
     }
     for (const port of this.ports) {
       if (!isIn(port.shard, low, high)) continue;
-      if (port.engine.exports.suspendedBatches() !== 0) {
-        this.#staged.openSuspended(port.shard);
-        port.direct.stepJobs(STEPS_IN_TURN, nowMs, this.#deliver, this.onFailure);
-      }
+      if (port.engine.exports.suspendedBatches() !== 0) this.#staged.openSuspended(port.shard);
       port.unlock();
     }
     this.afterDirect?.();
@@ -423,7 +418,8 @@ export class Dispatcher {
     const nowMs = this.#now();
     copyBytes(port.engine.bytes, DIRECT_IN, batch, 0, batch.byteLength);
     port.direct.execute(batch.byteLength, nowMs, this.#deliver, this.onFailure);
-    port.direct.stepJobs(steps, nowMs, this.#deliver, this.onFailure);
+    for (let left = steps; left > 0 && port.engine.exports.wantsRescan() !== 0; left--)
+      if (!port.direct.stepJob(nowMs, this.#deliver, this.onFailure)) break;
     port.unlock();
     return true;
   }

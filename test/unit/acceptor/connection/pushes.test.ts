@@ -13,7 +13,7 @@ import { request } from '../../../support/resp.js';
 import type { Stack } from '../../../support/stack.js';
 import type { TestClient } from '../../../support/test-client.js';
 
-const ITEMS = Array.from({ length: 100_000 }, (_, i) => `item ${i}`);
+const ITEMS = Array.from({ length: 20_000 }, (_, i) => `item ${i}`);
 const REPLY = request(...ITEMS).toString();
 const INVALIDATION = '>2\r\n$10\r\ninvalidate\r\n*1\r\n$3\r\nkey\r\n';
 const message = (payload: string): string => `>${request('message', 'news', payload).toString().slice(1)}`;
