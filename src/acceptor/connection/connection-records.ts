@@ -10,6 +10,7 @@ import {
   CONN_CLUSTERED,
   CONN_COMMAND,
   CONN_DATABASE,
+  CONN_DIALECT,
   CONN_EXCHANGE,
   CONN_FLAGS,
   CONN_FRAME,
@@ -69,6 +70,11 @@ export class ConnectionRecords {
 
   protocol(connection: Connection): number {
     return this.#engine.low.bytes[this.#record(connection) + CONN_PROTOCOL] as number;
+  }
+
+  /** The database and the protocol as one number. */
+  dialect(connection: Connection): number {
+    return this.#engine.low.halves[(this.#record(connection) + CONN_DIALECT) >>> 1] as number;
   }
 
   setProtocol(connection: Connection, protocol: number): void {

@@ -77,7 +77,7 @@ export interface ReplicationOptions {
     readonly isIdle: boolean;
     readonly holdsReads: boolean;
     /** Resolves to an error if a script has run for too long. */
-    whenPlaced(): Promise<string | undefined>;
+    whenReadable(): Promise<string | undefined>;
     apply(next: UnitsNext, done: () => void): Promise<void>;
     refuse(data: Uint8Array, error: string): void;
     flush(): void;
@@ -352,7 +352,7 @@ export class Replication {
   async #barrier(needsNewest: boolean, readsKeys = true, reader?: Connection): Promise<void> {
     const { lane } = this;
     const { units } = this.#options;
-    const error = readsKeys && units.holdsReads ? await units.whenPlaced() : undefined;
+    const error = readsKeys && units.holdsReads ? await units.whenReadable() : undefined;
     if (error !== undefined) throw new Error(error);
     if (lane.isCurrent() || (!needsNewest && lane.leased.coversAll() && lane.reads.isEmpty)) return;
     const confirmed = lane.reads.wait(needsNewest, lane.readBarrier(), reader);

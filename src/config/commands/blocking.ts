@@ -29,4 +29,4 @@ export function elementsPushedBy({ name }: Command, args: number): number | unde
 }
 
 /** Whether another client may be waiting for its effect: an element, or a message. */
-export const signals = (command: Command): boolean => wakes(command) || command.group === 'pubsub';
+export const isAwaitable = (command: Command): boolean => wakes(command) || command.group === 'pubsub';

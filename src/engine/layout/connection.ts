@@ -24,6 +24,8 @@ export const CONN_CHUNK: u32 = 36;
 export const CONN_HELD: u32 = 40;
 export const CONN_DATABASE: u32 = 44;
 export const CONN_PROTOCOL: u32 = 45;
+/** u16: the database and the protocol together. */
+export const CONN_DIALECT: u32 = CONN_DATABASE;
 /** u16: CONN_AUTHENTICATED and so on. */
 export const CONN_FLAGS: u32 = 46;
 /** u16: the current request's command. */

@@ -133,7 +133,8 @@ export function checkOwner(connection: usize, id: u32, flags: u32, args: u32, is
   if (load<u8>(framer().routes, ROUTES_CHECKS_LOCKS) != 0 && meetsLock(frameAt, database)) return UNDECIDED;
   const place = locateFrame(frameAt, database);
   const isScript = (flags & COMMAND_UNIT) != 0 && (place & (PLACE_KEYED | PLACE_CROSS)) == PLACE_KEYED;
-  const traits = isScript && isOrdinary && framer().paused == 0 ? traitsOfScript(id, place >> PLACE_ROUTE_SHIFT) : 0;
+  const mayBeKnown = isScript && isOrdinary && framer().paused == 0;
+  const traits = mayBeKnown ? traitsOfScript(connection, id, place >> PLACE_ROUTE_SHIFT) : 0;
   if (traits != 0 && (traits & SCRIPT_PUSHES) == 0) flags &= ~COMMAND_UNIT;
   if (load<u8>(framer().routes, ROUTES_DIVIDED) != 0 && !keepsOrder(id, flags, place)) return UNDECIDED;
   if (traits != 0) flags = (flags & ~COMMAND_LOCAL) | ((traits & SCRIPT_WRITES) != 0 ? COMMAND_WRITE : 0);

@@ -23,7 +23,7 @@ export interface CrossShardExports {
   setLeaderless(): void;
   /** Acceptor: where a frame's keys are in a cluster of several groups (PLACE_...), else 0. */
   locateFrame(frame: number, database: number): number;
-  enterScript(command: number, route: number, length: number, traits: number): void;
+  enterScript(command: number, route: number, dialect: number, length: number, traits: number): void;
   /** Acceptor, in a partitioned cluster: whether a slot lock is in the way of a frame's keys. */
   meetsLock(frame: number, database: number): number;
   /** Acceptor: bundles one route's requests of those just forwarded. Returns the bundle's size, or 0 at the end. */

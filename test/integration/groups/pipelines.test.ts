@@ -1,4 +1,5 @@
 /** Pipelines of scripts, transactions and commands whose keys are in another group. */
+import { hash } from 'node:crypto';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { binOf } from '../../../src/coordinator/partition/protocol/map.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
@@ -132,6 +133,28 @@ it('does not run a script twice whose link breaks', async () => {
   await ask(owner, 'CLIENT', 'KILL', 'ID', `${id}`);
   expect(String(await reply)).toMatch(/^(-UNKNOWNOUTCOME |3$)/);
   expect(await ask(asked, 'GET', key)).toMatch(/^[23]$/);
+});
+
+it('runs a pipeline of known scripts at a node that lacks them, after their link has broken', async () => {
+  const [client, key] = [await open(), `${tagIn(1)}forgotten`];
+  const read = "return redis.call('EXISTS', KEYS[1])";
+  await client.call('EVAL_RO', read, 1, key);
+  const named = request('EVALSHA_RO', hash('sha1', read), 1, key);
+  client.send(named);
+  await client.replies(1);
+  // The owner evicts the script, and closes the link while the pipeline waits there behind a paused write.
+  const admin = await owner.open();
+  onTestFinished(() => admin.close());
+  const [, id] = /^id=(\d+) .* cmd=eval_ro /m.exec(String(await admin.call('CLIENT', 'LIST'))) ?? [];
+  const others = Array.from({ length: 600 }, (_, i) => request('EVAL', `return ${i}`, 0));
+  admin.send(Buffer.concat([...others, request('CLIENT', 'PAUSE', 60_000, 'WRITE')]));
+  await admin.replies(others.length + 1);
+  (await open()).send(request('DEL', key));
+  await ask(asked, 'PING');
+  client.send(Buffer.concat([named, named, named]));
+  await ask(asked, 'PING');
+  admin.send(Buffer.concat([request('CLIENT', 'KILL', 'ID', `${id}`), request('CLIENT', 'UNPAUSE')]));
+  expect(await client.replies(3)).toEqual([0, 0, 0]);
 });
 
 it('opens another connection for the other clients while a script does not end', { timeout: 120_000 }, async () => {

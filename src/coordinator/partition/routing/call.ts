@@ -185,6 +185,33 @@ export function* encodeRequests(requests: Iterable<Words>): Steps<Uint8Array[]> 
   return chunks;
 }
 
+/** The start of an EVALSHA or EVALSHA_RO, up to its digest. */
+const BY_DIGEST = /^(\*\d+\r\n)\$\d+\r\nevalsha(_ro|)\r\n\$40\r\n(\w{40})\r\n/i;
+
+const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
+
+/** Changes whole encoded requests. One byte per character. */
+export type Rewrite = (requests: string) => string;
+
+/** Turns the first EVALSHA of each known script into an EVAL, over all calls of the result. */
+export function sourceAdder(sourceOf: (sha: string) => string | undefined): Rewrite {
+  const seen = new Set<string>();
+  const replace = (start: string, count: string, suffix: string, sha: string): string => {
+    const source = seen.has(sha) ? undefined : sourceOf(sha);
+    seen.add(sha);
+    return source === undefined ? start : count + bulk(`eval${suffix}`) + bulk(source);
+  };
+  return (requests) => {
+    const [bytes, ends] = [Buffer.from(requests, 'latin1'), replyEnds(PROTOCOL_RESP3)];
+    let rewritten = '';
+    for (let at = 0, end = 0; at < bytes.length; at = end) {
+      end = ends.next(bytes, at);
+      rewritten += requests.slice(at, end).replace(BY_DIGEST, replace);
+    }
+    return rewritten;
+  };
+}
+
 export const begins = (reply: Received, text: string): boolean =>
   !(reply instanceof Failure) && Buffer.concat(reply, text.length).toString('latin1') === text;
 

@@ -44,7 +44,7 @@ export class CrossSlot {
     return this.modeOf(client) === 'split' && !client.isLink;
   }
 
-  /** Under `refuse`, the manual promises that a script or a writing transaction waits for earlier plain commands. */
+  /** Under `refuse`, the manual promises that a forwarded script or writing transaction waits for plain commands. */
   mayOverlap(client: Client): boolean {
     const { hops, forwarded } = client.connection;
     return hops === 0 && (forwarded.count === 0 || !forwarded.beganPlain || this.splits(client));

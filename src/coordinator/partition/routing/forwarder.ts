@@ -9,7 +9,6 @@
 import type { TrackingState } from '../../../acceptor/clients/tracking-state.js';
 import { type Connection, memcachedError } from '../../../acceptor/connection/connection.js';
 import type { Exchange, Part } from '../../../acceptor/connection/exchange.js';
-import type { Environment } from '../../../acceptor/environment.js';
 import type { Forwarding } from '../../../acceptor/turn/forwarding.js';
 import { monotonic } from '../../../base/system/clocks.js';
 import { commandId } from '../../../config/commands/table.js';
@@ -45,8 +44,6 @@ const BUFFERED_MAX = 1024 ** 3;
 
 const GROUP = commandId('group');
 
-type Parts = ForwardingParts & Pick<Environment, 'config'>;
-
 /** See partition/locks/node-locks.ts. */
 interface Locks {
   binds(connection: Connection): boolean;
@@ -56,7 +53,7 @@ interface Locks {
 
 export class Forwarder implements Forwarding, BundleHost {
   readonly misses: BundleHost['misses'];
-  readonly #server: Parts;
+  readonly #server: ForwardingParts;
   readonly #table: RouteTable;
   readonly #relays: Relays;
   /** The acceptor's memory. */
@@ -64,7 +61,7 @@ export class Forwarder implements Forwarding, BundleHost {
   readonly #longSenders = new Set<Connection>();
   readonly #locks: () => Locks | undefined;
 
-  constructor(server: Parts, table: RouteTable, relays: Relays, locks: () => Locks | undefined) {
+  constructor(server: ForwardingParts, table: RouteTable, relays: Relays, locks: () => Locks | undefined) {
     this.#locks = locks;
     this.#server = server;
     this.misses = server.misses;
@@ -93,9 +90,7 @@ export class Forwarder implements Forwarding, BundleHost {
     // Only units may be framed behind unfinished ones, and the framer does not stop after a script that it forwards.
     const areUnitsDone =
       this.#server.dispatcher.order.isAllPlaced && (connection.units.count === 0 || connection.isDoneHere);
-    bytes[address + ROUTES_KNOWS_SCRIPTS] = Number(
-      areUnitsDone && this.#server.config.current.clusterCrossSlot === 'split',
-    );
+    bytes[address + ROUTES_KNOWS_SCRIPTS] = Number(areUnitsDone && connection.hops === 0);
     const takesQuiet = connection.hops !== 0 && locks?.knowsWrites === true;
     halves[(address + ROUTES_QUIET_COMMAND) >>> 1] = takesQuiet ? GROUP : 0;
     if (takesQuiet) unsigned[(address + ROUTES_NOW) >>> 2] = monotonic();

@@ -13,6 +13,7 @@ import { PlainSocket } from '../../../base/socket/plain-socket.js';
 import { toLatin1 } from '../../../base/system/bytes.js';
 import { abort } from '../links/dial.js';
 import type { Wait } from '../links/silence.js';
+import type { Rewrite } from './call.js';
 import type { Forwarded } from './forwarded.js';
 import { type ReplyEnds, replyEnds } from './reply-ends.js';
 
@@ -38,8 +39,17 @@ export interface RelayHost {
   readonly connect: () => Promise<Socket | undefined>;
   /** Resolves when the writes on a lost socket can no longer take effect (links/outcomes.ts). */
   readonly awaitOutcomes: (socket: Socket) => Promise<void>;
+  readonly sharing?: Sharing | undefined;
+}
+
+/** What only a relay of several clients needs. */
+export interface Sharing {
   /** Further requests should take another relay, because a reply is long or a script does not end. */
-  readonly onSlow?: () => void;
+  readonly onSlow: () => void;
+  /** `scripts` has been emptied. */
+  readonly onScriptsLost: () => void;
+  /** See `sourceAdder` in call.ts. */
+  readonly sourceAdder: () => Rewrite;
 }
 
 export class Relay {
@@ -76,6 +86,8 @@ export class Relay {
   isPinned = false;
   /** The SHA-1s of the scripts whose source has gone over the present socket. */
   readonly scripts = new Set<string>();
+  /** Unsent requests may name a script whose source has gone over an earlier socket, or is with a held request. */
+  #needsSources = false;
   /** All requests fail from now on. */
   isClosed = false;
 
@@ -143,6 +155,7 @@ export class Relay {
     if (!isClosing) this.#unsent = [];
     this.#isFlushing = false;
     if (socket === undefined) {
+      this.forgetScripts();
       for (const forwarded of queue) forwarded.fail('all', this.#host.downError());
       this.#closeIfDone();
       return;
@@ -155,7 +168,8 @@ export class Relay {
       forwarded.tries++;
       if (!forwarded.isDone) this.#sent.push(forwarded);
     }
-    writeRequests(socket, this.#plain, queue);
+    writeRequests(socket, this.#plain, queue, this.#needsSources ? this.#host.sharing?.sourceAdder() : undefined);
+    this.#needsSources &&= this.#uncertain.size !== 0;
     if (this.#hangsUp) this.hangUp();
   }
 
@@ -170,7 +184,7 @@ export class Relay {
       if (end < 0) {
         forwarded.flush();
         forwarded.take(bytes.subarray(at));
-        if (this.#begun < LONG_REPLY && this.#begun + bytes.length - at >= LONG_REPLY) this.#host.onSlow?.();
+        if (this.#begun < LONG_REPLY && this.#begun + bytes.length - at >= LONG_REPLY) this.#host.sharing?.onSlow();
         this.#begun += bytes.length - at;
         return;
       }
@@ -192,7 +206,8 @@ export class Relay {
   #broken(socket: Socket): void {
     this.#socket = undefined;
     this.#gathers = false;
-    this.scripts.clear();
+    this.#needsSources = true;
+    this.forgetScripts();
     this.isClosed ||= this.isPinned;
     const sent = Array.from({ length: this.#sent.size }, () => this.#sent.shift() as Forwarded);
     const writers = new Set(sent.flatMap(({ writes, sender }) => (writes ? sender : [])));
@@ -234,7 +249,7 @@ export class Relay {
     const traffic = socket.bytesRead + Math.floor((socket.bytesWritten - socket.writableLength) / LONG_REPLY);
     if (!isOwed || traffic !== this.#traffic) this.#activeAt = now;
     this.#traffic = traffic;
-    if (now - this.#activeAt > slowMs) this.#host.onSlow?.();
+    if (now - this.#activeAt > slowMs) this.#host.sharing?.onSlow();
     return now - this.#activeAt > limitMs ? socket : undefined;
   }
 
@@ -243,9 +258,15 @@ export class Relay {
     return first === undefined ? 'none' : first.isPatient ? 'patient' : 'owed';
   }
 
+  forgetScripts(): void {
+    this.scripts.clear();
+    this.#host.sharing?.onScriptsLost();
+  }
+
   /** Closes the relay once all its requests are answered. */
   retire(): void {
     this.#isRetired = true;
+    this.forgetScripts();
     this.#closeIfDone();
   }
 
@@ -279,7 +300,12 @@ const DIRECT_MAX = 1024;
 const TEXT_MAX = 1024 ** 2;
 
 /** Writes the unanswered part of the queue to a link, in as few writes as their sizes allow. */
-function writeRequests(socket: Socket, plain: PlainSocket | undefined, queue: readonly Forwarded[]): void {
+function writeRequests(
+  socket: Socket,
+  plain: PlainSocket | undefined,
+  queue: readonly Forwarded[],
+  rewrite: Rewrite | undefined,
+): void {
   let text = '';
   const flush = (): void => {
     if (text !== '') socket.write(text, 'latin1');
@@ -296,7 +322,9 @@ function writeRequests(socket: Socket, plain: PlainSocket | undefined, queue: re
   };
   for (const forwarded of queue) {
     const requests = forwarded.rewind();
-    if (typeof requests === 'string') add(requests);
+    if (rewrite !== undefined)
+      add(rewrite(typeof requests === 'string' ? requests : toLatin1(Buffer.concat(requests))));
+    else if (typeof requests === 'string') add(requests);
     else for (const chunk of requests) add(chunk);
   }
   const isShort = text !== '' && text.length <= DIRECT_MAX && socket.writableLength === 0;

@@ -19,7 +19,7 @@ import type { BrokenLink } from '../links/outcomes.js';
 import type { Wait } from '../links/silence.js';
 import { type ClusterMap, findGroup, type GroupId, type GroupNode } from '../protocol/map.js';
 import { GROUP_DOWN } from './forwarded.js';
-import { Relay, type RelayHost } from './relay.js';
+import { Relay, type RelayHost, type Sharing } from './relay.js';
 import { awaitsForwarded, FORWARDED_REPLIES } from './send-window.js';
 
 /** A spare relay is closed after this long. */
@@ -28,7 +28,10 @@ const RETRY_MS = 50;
 /** A probe's protocol, database and hops. Every node accepts these. */
 const PROBE_SETTINGS: readonly Word[] = [2, 0, 1];
 
-export interface RelaysOptions extends Pick<RelayHost, 'elapsed' | 'afterTurn'>, Pick<Environment, 'config'> {
+export interface RelaysOptions
+  extends Pick<RelayHost, 'elapsed' | 'afterTurn'>,
+    Omit<Sharing, 'onSlow'>,
+    Pick<Environment, 'config'> {
   readonly links: Links;
   readonly records: ConnectionRecords;
   /** Called when shared relays have been replaced, so that a client's next requests could overtake its earlier ones. */
@@ -85,17 +88,22 @@ export class Relays {
 
   shared(group: GroupId, sender: Connection): Relay {
     sender.forwarded.noteGroup(group);
-    const { records } = this.#options;
     const { shared } = this.#destination(group);
-    const key = (records.database(sender) << 16) | (records.protocol(sender) << 8) | sender.hops;
+    const key = (this.#options.records.dialect(sender) << 8) | sender.hops;
     const known = shared.get(key);
     if (known !== undefined) return known;
-    const relay: Relay = this.#open(group, { settings: this.#settings(sender) }, () => {
+    const { onReplaced, onScriptsLost, sourceAdder } = this.#options;
+    const onSlow = (): void => {
       if (shared.get(key) !== relay) return;
       shared.delete(key);
       relay.retire();
-      this.#options.onReplaced();
-    });
+      onReplaced();
+    };
+    const relay: Relay = this.#open(
+      group,
+      { settings: this.#settings(sender) },
+      { onSlow, onScriptsLost, sourceAdder },
+    );
     shared.set(key, relay);
     return relay;
   }
@@ -150,7 +158,7 @@ export class Relays {
     return JSON.stringify([group?.leader, group?.nodes.map(({ address }) => address)]);
   }
 
-  #open(group: GroupId, purpose: Purpose, onSlow?: () => void): Relay {
+  #open(group: GroupId, purpose: Purpose, sharing?: Sharing): Relay {
     const relay: Relay = new Relay({
       elapsed: this.#options.elapsed,
       afterTurn: this.#options.afterTurn,
@@ -158,7 +166,7 @@ export class Relays {
       downError: () => (this.#options.links.isLost(group) ? GROUP_LOST : GROUP_DOWN),
       connect: () => this.#connectPatiently(group, purpose, relay),
       awaitOutcomes: (socket) => this.#options.links.awaitOutcomes(this.#links.get(socket) as BrokenLink),
-      ...(onSlow && { onSlow }),
+      sharing,
     });
     this.#all.add(relay);
     return relay;

@@ -117,13 +117,13 @@ export class RouteTable {
   }
 
   /** Lets the framer forward a script to this group, until `forgetScripts`. `name` is its digest or a short source. */
-  enterScript({ id }: Command, name: Uint8Array, group: GroupId, traits: number): void {
+  enterScript({ id }: Command, name: Uint8Array, group: GroupId, dialect: number, traits: number): void {
     const route = this.#owners.indexOf(group, ROUTE_ELSEWHERE);
     if (route < 0 || !this.isDivided) return;
     this.#hasScripts = true;
     this.#engine.bytes.set(name, this.address + ROUTES_BUNDLE);
     // Its runs in this group then need not wait for those in that one, unless it pushes.
-    for (const one of [route, ROUTE_HERE]) this.#engine.exports.enterScript(id, one, name.length, traits);
+    for (const one of [route, ROUTE_HERE]) this.#engine.exports.enterScript(id, one, dialect, name.length, traits);
   }
 
   forgetScripts(): void {

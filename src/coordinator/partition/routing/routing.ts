@@ -23,6 +23,7 @@ import type { Groups } from '../groups.js';
 import { IncomingLinks, type IncomingParts } from '../links/incoming.js';
 import type { NodeLocks } from '../locks/node-locks.js';
 import { binOf, type Claim, type ClusterMap, findGroup, type GroupId } from '../protocol/map.js';
+import { sourceAdder } from './call.js';
 import { CrossSlot } from './cross-slot.js';
 import { Forwarder } from './forwarder.js';
 import { reachRefusal, STILL_MOVING } from './refusals.js';
@@ -86,13 +87,15 @@ export class Routing {
       links: groups.links,
       afterTurn: (run) => server.dispatcher.afterTurn(run),
       onReplaced: () => this.#forwarder.fence(),
+      onScriptsLost: () => this.table.forgetScripts(),
+      sourceAdder: () => sourceAdder((sha) => server.sourceOf(sha, true)),
     });
     this.#server = server;
     this.#groups = groups;
     this.incoming = new IncomingLinks(server);
     this.table = new RouteTable(engine);
     this.crossSlot = new CrossSlot(server, this.table);
-    this.singles = new SingleForwarder(server, relays, this.table);
+    this.singles = new SingleForwarder(server, relays, this.table, this.crossSlot);
     this.#forwarder = new Forwarder(server, this.table, relays, () => this.locks);
     groups.onChange((change) => {
       if (change?.type === 'close') this.#breakGuards();

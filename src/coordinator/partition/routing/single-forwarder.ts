@@ -19,7 +19,7 @@ import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import { atOnce } from '../../../acceptor/scheduling/slices.js';
 import { takeBytes } from '../../../acceptor/shards/reference.js';
 import { ARGS_AT_ONCE } from '../../../acceptor/turn/acceptor-requests.js';
-import { signals } from '../../../config/commands/blocking.js';
+import { isAwaitable } from '../../../config/commands/blocking.js';
 import { eachKey, isWord } from '../../../config/commands/find-keys.js';
 import { runsScript } from '../../../config/commands/queueing.js';
 import type { Command } from '../../../config/commands/table.js';
@@ -39,6 +39,7 @@ import {
   type Received,
   type Words,
 } from './call.js';
+import type { CrossSlot } from './cross-slot.js';
 import type { Relay } from './relay.js';
 import type { Relays } from './relays.js';
 import type { RouteTable } from './route-table.js';
@@ -119,9 +120,11 @@ export async function runShare(sender: Connection, run: () => Answer | Promise<A
 export class SingleForwarder {
   readonly #server: SingleParts;
   readonly #table: RouteTable;
+  readonly #crossSlot: CrossSlot;
   readonly relays: Relays;
 
-  constructor(server: SingleParts, relays: Relays, table: RouteTable) {
+  constructor(server: SingleParts, relays: Relays, table: RouteTable, crossSlot: CrossSlot) {
+    this.#crossSlot = crossSlot;
     this.#server = server;
     this.#table = table;
     this.relays = relays;
@@ -181,31 +184,35 @@ export class SingleForwarder {
       (
         await this.scatter(sender, [{ ...groupRequest(group, [words], mayWrite(command)), isUnit: true }])
       )[0][0] as Received;
-    const { scripts } = this.relays.shared(group, sender);
+    const relay = this.relays.shared(group, sender);
+    const { scripts } = relay;
+    const dialect = this.#server.acceptor.records.dialect(sender);
     const sha = whole[0] === command.name ? undefined : nameOf(args[0] as Uint8Array);
     const isKnown = sha !== undefined && scripts.has(sha);
-    if (!isKnown && scripts.size === KNOWN_SCRIPTS_MAX) scripts.clear();
+    if (!isKnown && scripts.size === KNOWN_SCRIPTS_MAX) relay.forgetScripts();
     if (sha !== undefined) scripts.add(sha);
     let reply = await send(isKnown ? [command.name, args] : whole);
     if (isKnown && begins(reply, '-NOSCRIPT')) {
-      scripts.clear();
+      relay.forgetScripts();
       if (!runsAlone && !isLone(sender)) return answerOf(reply);
       const repeated = send(whole);
       // The keys may have moved meanwhile, so a later request could overtake it.
       waitForReplies(sender);
       reply = await repeated;
     }
-    if (errorOf(reply) === undefined) this.#enterScript(group, [command, args]);
+    const isRepeatable = errorOf(reply) === undefined && (sha === undefined || scripts.has(sha));
+    if (isRepeatable && this.#crossSlot.splits(client)) this.#enterScript(group, dialect, [command, args]);
     this.forbidCaching(client, command, args);
     return answerOf(reply);
   }
 
-  /** Lets the framer forward the script's next runs. */
-  #enterScript(group: GroupId, [command, args]: Script): void {
+  /** Lets the framer forward the script's next runs on the same relay. */
+  #enterScript(group: GroupId, dialect: number, [command, args]: Script): void {
     const calls = this.#server.callsOf(command, args);
     if (calls === undefined) return;
-    const traits = SCRIPT_KNOWN | (mayWrite(command) ? SCRIPT_WRITES : 0) | (calls.some(signals) ? SCRIPT_PUSHES : 0);
-    this.#table.enterScript(command, args[0] as Uint8Array, group, traits);
+    const traits =
+      SCRIPT_KNOWN | (mayWrite(command) ? SCRIPT_WRITES : 0) | (calls.some(isAwaitable) ? SCRIPT_PUSHES : 0);
+    this.#table.enterScript(command, args[0] as Uint8Array, group, dialect, traits);
   }
 
   /** The other node does not check what a script on a shared relay does against the user's rules. */

@@ -1,6 +1,6 @@
 /** What a script may do in a cluster of several groups, by its source. */
 
-import { signals } from '../../../config/commands/blocking.js';
+import { isAwaitable } from '../../../config/commands/blocking.js';
 import type { Command } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { SCRIPT_MAX } from '../../partition/routing/single-forwarder.js';
@@ -24,4 +24,4 @@ export const mayReach = (server: ScriptParts, command: Command, args: readonly U
 
 /** Whether it may add what another client waits for, or publish. */
 export const mayPush = (server: ScriptParts, command: Command, args: readonly Uint8Array[]): boolean =>
-  confinedCalls(server, command, args)?.some(signals) !== false;
+  confinedCalls(server, command, args)?.some(isAwaitable) !== false;

@@ -130,8 +130,8 @@ export class LoggedUnits {
     return this.#dryRuns.holdsReads;
   }
 
-  whenPlaced(): Promise<string | undefined> {
-    return this.#dryRuns.whenPlaced();
+  whenReadable(): Promise<string | undefined> {
+    return this.#dryRuns.whenReadable();
   }
 
   /** See `UnitProposer.flush`. */

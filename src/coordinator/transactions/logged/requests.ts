@@ -288,7 +288,7 @@ export class Requests {
     const { order } = this.#server.dispatcher;
     if (this.#dryRuns.isUnplaced) {
       order.enter(transaction);
-      await this.#dryRuns.whenPlaced();
+      await this.#dryRuns.whenReadable();
     }
     void this.#propose(transaction, place, end);
     order.leave(transaction);

@@ -35,6 +35,8 @@ export class ScriptCache {
   readonly #evictable = new Set<CachedScript>();
   #evictableBytes = 0;
   #uses = 0;
+  /** A forwarded EVAL is looked up several times in a row, and comparing its source costs less than hashing it. */
+  #recent: Code | undefined;
   bytes = 0;
   evictions = 0;
   /** Called after scripts have left the cache. */
@@ -60,8 +62,9 @@ export class ScriptCache {
 
   /** Finds or adds the script of an EVAL. */
   remember(source: string): CachedScript | Failure {
-    const sha = sha1Of(source);
+    const sha = source === this.#recent?.source ? this.#recent.sha : sha1Of(source);
     const known = this.#bySha.get(sha);
+    this.#recent = known?.code;
     if (known !== undefined) return known;
     const script = scriptOf(source, sha);
     if (script instanceof Failure) return script;
@@ -83,6 +86,7 @@ export class ScriptCache {
     const script = this.#bySha.get(sha);
     if (script === undefined) return;
     this.#bySha.delete(sha);
+    this.#recent = undefined;
     this.#exempt(script);
     this.bytes -= bytesOf(script);
     this.onRemoved?.();
@@ -90,6 +94,7 @@ export class ScriptCache {
 
   clear(): void {
     this.#bySha.clear();
+    this.#recent = undefined;
     this.#evictable.clear();
     this.#evictableBytes = 0;
     this.bytes = 0;

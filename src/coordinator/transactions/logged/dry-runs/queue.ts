@@ -88,7 +88,7 @@ export class DryRunQueue implements DryRunOwner {
   }
 
   /**
-   * Whether a read must wait for `whenPlaced`. A run's long lock does not suffice: it ends before a proposed entry has
+   * Whether a read must wait for `whenReadable`. A run's long lock does not suffice: it ends before a proposed entry has
    * been applied, and a read that is delayed on its way to the lock may come in between.
    */
   get holdsReads(): boolean {
@@ -131,7 +131,7 @@ export class DryRunQueue implements DryRunOwner {
   }
 
   /** Resolves when a read can no longer overtake the requests that are queued now, or with a BUSY error. */
-  whenPlaced(): Promise<string | undefined> {
+  whenReadable(): Promise<string | undefined> {
     return new Promise((resolve) => this.#reads.set(resolve, this.#newest));
   }
 

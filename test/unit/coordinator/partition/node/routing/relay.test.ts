@@ -5,13 +5,14 @@ import { expect, test, vi } from 'vitest';
 import type { Connection } from '../../../../../../src/acceptor/connection/connection.js';
 import type { Part } from '../../../../../../src/acceptor/connection/exchange.js';
 import { Bundle } from '../../../../../../src/coordinator/partition/routing/bundle.js';
-import { Call } from '../../../../../../src/coordinator/partition/routing/call.js';
+import { Call, sourceAdder } from '../../../../../../src/coordinator/partition/routing/call.js';
 import { GROUP_DOWN, UNKNOWN_OUTCOME } from '../../../../../../src/coordinator/partition/routing/forwarded.js';
 import { Relay } from '../../../../../../src/coordinator/partition/routing/relay.js';
 import { WholeBundle } from '../../../../../../src/coordinator/partition/routing/whole-bundle.js';
 import { PROTOCOL_RESP2 } from '../../../../../../src/engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX } from '../../../../../../src/engine/layout/reply.js';
 import { BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, MARK_WRITES } from '../../../../../../src/engine/layout/routes.js';
+import { request } from '../../../../../support/raw-client.js';
 import { waitFor } from '../../../../../support/wait.js';
 
 const misses = { replaces: () => false, replyTo: () => undefined };
@@ -49,9 +50,13 @@ function bundleOf(requests: string): string {
   return head.toString('latin1') + requests;
 }
 
-function setUp(reachable = Number.POSITIVE_INFINITY, outcomes = Promise.resolve()) {
+function setUp(
+  reachable = Number.POSITIVE_INFINITY,
+  outcomes = Promise.resolve(),
+  adder = () => (requests: string) => requests,
+) {
   const peers: Peer[] = [];
-  const onSlow = vi.fn();
+  const [onSlow, onScriptsLost] = [vi.fn(), vi.fn()];
   const connect = async () =>
     peers.length < reachable ? (peers[peers.push(new Peer()) - 1] as unknown as Socket) : undefined;
   const relay = new Relay({
@@ -60,7 +65,7 @@ function setUp(reachable = Number.POSITIVE_INFINITY, outcomes = Promise.resolve(
     elapsed: () => 0,
     afterTurn: queueMicrotask,
     connect,
-    onSlow,
+    sharing: { onSlow, onScriptsLost, sourceAdder: adder },
     awaitOutcomes: () => outcomes,
   });
   /** Returns the replies, which fill in as they arrive. */
@@ -82,7 +87,7 @@ function setUp(reachable = Number.POSITIVE_INFINITY, outcomes = Promise.resolve(
     await waitFor(() => Boolean(peers[number]?.received));
     return peers[number] as Peer;
   };
-  return { relay, send, peer, onSlow };
+  return { relay, send, peer, onSlow, onScriptsLost };
 }
 
 const UNKNOWN = expect.stringMatching(/^-UNKNOWNOUTCOME/);
@@ -101,6 +106,34 @@ test('after a break, asks again only the reads that no write of their client fol
   second.say(':7\r\n$2\r\no');
   second.say('k\r\n:3\r\n');
   expect([reads, before, writes]).toEqual([[':1\r\n', '$2\r\nok\r\n', ':3\r\n'], [DOWN], [DOWN, UNKNOWN, ':7\r\n']]);
+});
+
+test('after a break, sends the source of each script once, also while its first request is held', async () => {
+  const [known, unknown, outcomes] = ['a'.repeat(40), 'b'.repeat(40), Promise.withResolvers<void>()];
+  const adder = () => sourceAdder((sha) => (sha === known ? "return '$&'" : undefined));
+  const { relay, peer, onScriptsLost } = setUp(2, outcomes.promise, adder);
+  const call = (writes: boolean, ...requests: Buffer[]) =>
+    relay.send(new Call({} as Connection, requests, { writes, count: requests.length }));
+  const [named, other] = [request('EVALSHA_RO', known, 0), request('EVALSHA', unknown, 0)];
+  const [whole, quoted] = [request('eval_RO', "return '$&'", 0), request('ECHO', named)];
+  relay.scripts.add(known);
+  call(true, request('INCR', 'held'));
+  call(false, quoted, named, other);
+  call(false, named);
+  (await peer(0)).destroy();
+  expect([relay.scripts.size, onScriptsLost.mock.calls.length]).toEqual([0, 1]);
+  const second = await peer(1);
+  const next = async (): Promise<string> => {
+    second.received = '';
+    call(false, named);
+    return (await peer(1)).received;
+  };
+  expect(second.received).toBe([quoted, whole, other, named].join(''));
+  expect(await next()).toBe(`${whole}`);
+  outcomes.resolve();
+  await new Promise(setImmediate);
+  await next();
+  expect(await next()).toBe(`${named}`);
 });
 
 test('lets a request wait for others only behind many', async () => {
