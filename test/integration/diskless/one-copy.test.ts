@@ -4,7 +4,18 @@ import { isReady } from '../../support/diskless.js';
 import { ask, statusOf } from '../../support/groups.js';
 import { plain, request } from '../../support/raw-client.js';
 import { waitFor } from '../../support/wait.js';
-import { distinctAt, fill, KEYS, LONG, startCluster, type Three, timesForgotten, valuesAt } from './support.js';
+import {
+  distinctAt,
+  fill,
+  KEYS,
+  LONG,
+  runAll,
+  SPLIT,
+  startCluster,
+  type Three,
+  timesForgotten,
+  valuesAt,
+} from './support.js';
 
 it("takes over a dead node's slots, and gives it a share again", LONG, async () => {
   const cluster = await startCluster(3, 1);
@@ -18,6 +29,36 @@ it("takes over a dead node's slots, and gives it a share again", LONG, async () 
   await fill(c, 'new');
   await (await cluster.heal()).settle();
   expect(await distinctAt(b)).toEqual(['new']);
+});
+
+it("lets no lookup miss the living nodes' keys along with a dead node's", LONG, async () => {
+  const [a, b] = (await startCluster(3, 1, SPLIT)).nodes as Three;
+  await fill(a, 'old');
+  const many = Array.from({ length: 4 }, () => KEYS).flat();
+  const lookups = [
+    ['EXISTS', ...KEYS],
+    ['EXISTS', ...many],
+    ['MGET', ...many],
+  ];
+  const counts = new Set<number>();
+  let isOver = false;
+  const poll = async ([name, ...keys]: string[]): Promise<void> => {
+    const client = await a.open();
+    while (!isOver) {
+      const reply = await client.call(name as string, ...keys);
+      const found = Array.isArray(reply) ? reply.filter(Boolean).length : reply;
+      if (typeof found === 'number') counts.add((found * KEYS.length) / keys.length);
+      else expect(found).toMatch(/^-(CLUSTERDOWN|TRYAGAIN) /);
+    }
+    client.close();
+  };
+  await b.kill();
+  const polled = Promise.all(lookups.map(poll));
+  await runAll(a, [['DEL', ...KEYS.map((key) => `{${key}}other`)]]);
+  await waitFor(() => counts.size !== 0, LONG.timeout);
+  isOver = true;
+  await polled;
+  expect([...counts]).toEqual([(await valuesAt(a)).filter(Boolean).length]);
 });
 
 it('frees the clients that wait for a silent node, and tells tracking clients', LONG, async () => {

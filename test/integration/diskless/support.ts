@@ -7,6 +7,8 @@ import type { Options } from '../../support/server-process.js';
 import { waitFor } from '../../support/wait.js';
 
 export const LONG = { timeout: 240_000 };
+/** As with `ringshard cache --join`. */
+export const SPLIT = { 'cluster-cross-slot': 'split' };
 export const KEYS = Array.from({ length: 300 }, (_, i) => `key:${i}`);
 
 export type Three = [ClusterNode, ClusterNode, ClusterNode];

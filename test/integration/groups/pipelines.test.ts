@@ -101,7 +101,7 @@ it("applies a user's rules to a forwarded script that another client has just ru
 
 it("lets no command pass its client's script here along with a forwarded one", { timeout: 120_000 }, async () => {
   // In a store, the command would follow the script into the log.
-  const cache = await Diskless.make(2, 1, { 'cluster-write-timeout': 60_000 });
+  const cache = await Diskless.make(2, 1, { 'cluster-cross-slot': 'split', 'cluster-write-timeout': 60_000 });
   onTestFinished(() => cache.end());
   await (await cache.heal()).settle();
   const node = cache.nodes[0] as ClusterNode;

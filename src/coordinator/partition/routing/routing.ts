@@ -109,7 +109,7 @@ export class Routing {
     const { NodeLocks } = await import('../locks/node-locks.js');
     const { table, incoming, singles } = this;
     const locks = new NodeLocks(this.#server, { groups: this.#groups, table, incoming, relays: singles.relays });
-    this.#groups.moves.withoutLocks = (change) => locks.withoutLocks(change);
+    this.#groups.moves.withoutLocks = (change, limitMs) => locks.withoutLocks(change, limitMs);
     this.locks = locks;
   }
 

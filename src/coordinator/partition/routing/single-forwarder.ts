@@ -338,7 +338,7 @@ export class SingleForwarder {
     client: Client,
     command: Command,
     args: readonly Uint8Array[],
-    shares: readonly Share[],
+    shares: readonly Share<unknown>[],
     replies: readonly Received[],
   ): Value | Promise<Value> {
     this.forbidCaching(client, command, args);

@@ -6,12 +6,14 @@
  * (quiet-read.ts), and a blocking command waits in blocking.ts.
  */
 import { type Answer, type CommandContext, NO_REPLY } from '../../../acceptor/clients/handler.js';
+import { GROUP_LOST, MISSES } from '../../../acceptor/clients/misses.js';
 import { atOnce } from '../../../acceptor/scheduling/slices.js';
 import { slotOf } from '../../../base/slots.js';
-import { Failure } from '../../../rings/messages/value.js';
+import { Failure, OK } from '../../../rings/messages/value.js';
 import type { Channel } from '../../partition/locks/channel.js';
 import type { NodeLocks } from '../../partition/locks/node-locks.js';
-import { answerOf, type Received } from '../../partition/routing/call.js';
+import { answerOf, errorOf, type Received } from '../../partition/routing/call.js';
+import { GROUP_DOWN } from '../../partition/routing/forwarded.js';
 import { bytesOf, isShort, mayWrite } from '../../partition/routing/single-forwarder.js';
 import { divide, type Share, splitOf } from '../../partition/routing/split.js';
 import type { Batch } from './cohort.js';
@@ -20,6 +22,8 @@ import { runBatch } from './pipelined-batches.js';
 import { dialectOf, joinReplies, keysOf, locksOfCall, type Sender, SplitUnit, type UnitParts } from './unit.js';
 
 export type Context = Sender & Pick<CommandContext<UnitParts>, 'command' | 'args'>;
+
+const KILLED = new Failure('ERR the client was killed');
 
 /** Runs `steps` with the locks of all the command's keys. */
 export async function underLocks(context: Context, steps: (unit: SplitUnit) => Promise<Answer>): Promise<Answer> {
@@ -44,13 +48,49 @@ export const onlyReply = (sent: readonly Received[] | Failure): Received =>
   sent instanceof Failure ? sent : (sent[0] as Received);
 
 export async function splitCommand(context: Context): Promise<Answer> {
-  const { server, client, command, args } = context;
-  if (splitOf(command) !== undefined && isShort(args) && dialectOf(context).database === 0) {
+  const { server, client, connection, command, args } = context;
+  const isDivided = splitOf(command) !== undefined;
+  const mayMiss = isDivided && MISSES.has(command.name) && server.misses.replaces(connection, GROUP_LOST);
+  const isBatch = isDivided && isShort(args) && dialectOf(context).database === 0;
+  if (isBatch && !(mayMiss && args.some((key) => isLost(context, key)))) {
     server.routing.singles.forbidCaching(client, command, args);
-    return runBatch(context, batchOf(context));
+    const answer = runBatch(context, batchOf(context));
+    return mayMiss ? answer.then(withoutMiss) : answer;
   }
   await beginAlone(context);
-  return underLocks(context, async (unit) => answerOf(onlyReply(await unit.call(command, args, dialectOf(context)))));
+  const reply = await callUnderLocks(context);
+  return mayMiss && errorOf(reply) === GROUP_LOST ? lookUpSurvivors(context) : answerOf(reply);
+}
+
+/** Runs the command as a unit of its own. */
+export async function callUnderLocks(context: Context): Promise<Received> {
+  let reply: Received = [];
+  const outcome = await underLocks(context, async (unit) => {
+    reply = onlyReply(await unit.call(context.command, context.args, dialectOf(context)));
+    return reply instanceof Failure ? reply : OK;
+  });
+  return outcome === OK ? reply : outcome instanceof Failure ? outcome : KILLED;
+}
+
+/** GROUP_LOST would make all keys of a lookup miss, also those of the other groups. */
+export const withoutMiss = <T>(answer: T): T | Failure =>
+  answer instanceof Failure && answer.text === GROUP_LOST ? new Failure(GROUP_DOWN) : answer;
+
+function isLost(context: Context, key: Uint8Array): boolean {
+  const { routing, groups } = context.server;
+  return groups.links.isLost(routing.table.ownerOf(routing.table.routeOfKey(dialectOf(context).database, key)));
+}
+
+/** Reads the keys of the groups that are not lost. The others miss. */
+async function lookUpSurvivors(context: Context): Promise<Answer> {
+  const { server, client, connection, command, args } = context;
+  const shares = await server.slices.run(divide(command, args, (key) => isLost(context, key)));
+  const survivors = shares.find(({ group: isGone }) => !isGone);
+  const reply =
+    survivors === undefined ? [] : await callUnderLocks({ server, client, connection, command, args: survivors.args });
+  if (errorOf(reply) === GROUP_LOST) return new Failure(GROUP_DOWN);
+  const replies = shares.map((share) => (share === survivors ? reply : new Failure(GROUP_LOST)));
+  return server.routing.singles.joinShares(client, command, args, shares, replies);
 }
 
 /** A flush, or KEYS and its like, whose reply comes from `read`. */

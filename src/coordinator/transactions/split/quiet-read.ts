@@ -12,23 +12,20 @@ import { atOnce } from '../../../acceptor/scheduling/slices.js';
 import { assert } from '../../../base/assert.js';
 import { slotOf } from '../../../base/slots.js';
 import { monotonic } from '../../../base/system/clocks.js';
-import { Failure, OK } from '../../../rings/messages/value.js';
+import { Failure } from '../../../rings/messages/value.js';
 import type { NodeLocks } from '../../partition/locks/node-locks.js';
 import type { GroupId } from '../../partition/protocol/map.js';
 import { elementsOf, errorOf, groupRequest, type Received } from '../../partition/routing/call.js';
 import { waitForReplies } from '../../partition/routing/send-window.js';
 import { type Here, runShare } from '../../partition/routing/single-forwarder.js';
 import { divide, type Share } from '../../partition/routing/split.js';
-import { type Context, onlyReply, splitCommand, underLocks } from './command.js';
+import { type Context, callUnderLocks, splitCommand, withoutMiss } from './command.js';
 import { followsBatch } from './pipelined-batches.js';
-import { dialectOf } from './unit.js';
 
 /** The bounds of the time for which the slots must have been quiet, in milliseconds. */
 const [QUIET_MIN_MS, QUIET_MAX_MS] = [10, 1000];
 /** The share of the slowest recent MGET's time that is remembered after each further one. */
 const DECAY = 0.99;
-
-const KILLED = new Failure('ERR the client was killed');
 
 /** Of this node's recent MGETs. */
 let slowestMs = 0;
@@ -129,13 +126,8 @@ class Repetition {
     const args = this.#keys;
     this.#hasBegun = true;
     if (args.length === 0) return [];
-    let reply: Received = [];
-    const outcome = await underLocks({ server, client, connection, command, args }, async (unit) => {
-      reply = onlyReply(await unit.call(command, args, dialectOf(this.#context)));
-      return reply instanceof Failure ? reply : OK;
-    });
-    if (outcome !== OK) return outcome instanceof Failure ? outcome : KILLED;
+    const reply = await callUnderLocks({ server, client, connection, command, args });
     const error = errorOf(reply);
-    return error === undefined ? elementsOf(reply) : new Failure(error);
+    return error === undefined ? elementsOf(reply as Buffer[]) : withoutMiss(new Failure(error));
   }
 }
