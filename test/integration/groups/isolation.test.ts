@@ -444,6 +444,19 @@ it.each([
   }
 });
 
+it('keeps a declared key that expires together with one that a script has found', async () => {
+  const script = `local found = redis.call('INCR', KEYS[3]) - 1 redis.call('GET', ARGV[1])
+    return found > redis.call('EXISTS', KEYS[1]) and 'one of two' or 'both or none'`;
+  const [gate, at] = [tagIn(3), Date.now() + 500];
+  const holder = await holding(gate, {}, far);
+  await pipe(owner, ...[KEY, OTHER].map((key) => ['SET', key, 1, 'PXAT', at]));
+  const reply = pipe(far, ['EVAL', script, 3, KEY, FAR, OTHER, gate]);
+  await waitFor(() => Date.now() > at + 10);
+  unlock(holder);
+  // On a slow machine, the script fails.
+  expect(await reply).toMatch(/^both or none$|^-UNKNOWNOUTCOME /);
+});
+
 it('leaves the expiry that a key had, or that a step has given it', async () => {
   const script = `redis.call('PEXPIRE', KEYS[1], 1900) local at = redis.call('PEXPIRETIME', KEYS[1])
     redis.call('INCR', KEYS[1]) redis.call('SET', KEYS[2], 1, 'PX', 50) redis.call('PERSIST', KEYS[2]) return at`;

@@ -100,6 +100,8 @@ export class SplitScript {
   /** Its first write takes ESCALATION_LOCK, unless a deadlock is unlikely by then. */
   mayEscalate = false;
   #mayHaveWritten = false;
+  /** The present attempt has made no call yet. */
+  #isFresh = true;
   /** Makes the reply of the last attempt, and publishes its messages. */
   #release: (() => Answer) | undefined;
 
@@ -114,6 +116,7 @@ export class SplitScript {
   async attempt(thread?: ScriptThread): Promise<Answer> {
     const { executor, scripts } = this.#server;
     const [client, run] = [this.#client, this.#run];
+    this.#isFresh = true;
     const outcome = await executor.runSplit(
       { client, run, ask: (...question) => scripts.ask(client, ...question), call: this.#callEach, dump: this.#dump },
       thread,
@@ -133,12 +136,23 @@ export class SplitScript {
     return failedPartWay('script', error.text.replace(ROLLED_BACK, ''));
   }
 
-  /** Only the keys that the unit locks anyway, since a further lock might come too late. */
+  /** Those of the keys that the unit locks anyway. A further lock might come too late. */
+  #locked(keys: readonly string[]): string[] {
+    return keys.filter((key) => this.#unit.locks.wanted.has(lockOfKey(this.#run.database, key)));
+  }
+
   readonly #dump = (keys: readonly string[]): Promise<Dumps | Failure> => {
     const { database } = this.#run;
-    const locked = keys.filter((key) => this.#unit.locks.wanted.has(lockOfKey(database, key)));
-    return dumpSmall(this.#unit.keyed({ database, protocol: 2 }, ALWAYS), database, locked).catch(asFailure);
+    const ask = this.#unit.keyed({ database, protocol: 2 }, ALWAYS);
+    return dumpSmall(ask, database, this.#locked(keys)).catch(asFailure);
   };
+
+  #keepDeclared(protocol: number): Promise<Failure | undefined> {
+    const { database, keys } = this.#run;
+    this.#isFresh = false;
+    const locked = this.#locked([...new Set(keys)]).map((key) => Buffer.from(key, 'latin1'));
+    return this.#unit.keep(locked, { database, protocol });
+  }
 
   readonly #callEach = async (calls: readonly SplitCall[]): Promise<Uint8Array | Failure> => {
     let reply: Received = [];
@@ -159,7 +173,8 @@ export class SplitScript {
     const isFirstWrite = !locks.hasEffects && mayWrite(command);
     if (isFirstWrite && this.mayEscalate && lateScripts.riskOf(nameOf(this.#run)) !== 'unlikely')
       locks.wanted.add(ESCALATION_LOCK);
-    const sent = await this.#unit.call(command, args, asked, ALWAYS);
+    const refusal = this.#isFresh ? await this.#keepDeclared(asked.protocol) : undefined;
+    const sent = refusal ?? (await this.#unit.call(command, args, asked, ALWAYS));
     if (sent instanceof Failure) return sent;
     const reply = sent[0] as Received;
     const error = errorOf(reply);

@@ -204,8 +204,16 @@ export class Lifetimes {
     }
   }
 
-  /** Postpones the expiries that are near. Resolves to false if some key has expired first. */
-  async postponeNear(): Promise<boolean> {
+  /** Those of the keys whose expiry it could postpone, but has yet to ask for. */
+  unknown(database: number, keys: readonly Uint8Array[]): Uint8Array[] {
+    return this.#mayPostpone ? keys.filter((key) => this.#find(database, key) === undefined) : [];
+  }
+
+  /**
+   * Postpones the expiries that are near. Resolves to false if some key has expired first. Such a key is only forgotten if
+   * it is among the `unseen`.
+   */
+  async postponeNear(unseen?: ReadonlySet<Uint8Array>): Promise<boolean> {
     const until = this.#clocks.elapsed() + NEAR_MS;
     const alive = [...this.#byName.values()].filter(({ hasLapsed }) => hasLapsed !== true);
     const near = alive.filter(({ safeUntil }) => safeUntil <= until);
@@ -217,7 +225,9 @@ export class Lifetimes {
       const plan = this.#planRestored({ channel, commands: [['exists', [key]]], isTransaction: false }, [key], dialect);
       const read = (replies: readonly Received[]): Received => {
         const reply = plan.read(replies);
-        if (integerOf(reply) !== 1) this.#note({ key, channel, dialect, safeUntil: 0, hasLapsed: true });
+        if (integerOf(reply) === 1) return reply;
+        if (unseen?.has(key) === true) this.#byName.delete(nameOf(dialect.database, key));
+        else this.#note({ key, channel, dialect, safeUntil: 0, hasLapsed: true });
         return reply;
       };
       return { ...plan, read };

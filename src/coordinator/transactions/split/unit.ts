@@ -137,6 +137,34 @@ export class SplitUnit {
     return this.#send(locks, place, dialect, writes).catch(asFailure);
   }
 
+  /**
+   * Keeps keys from expiring that the unit may use later. Of two with the same expiry, it could otherwise find one, and then
+   * miss the other. Resolves to the error that ends this attempt, if any.
+   */
+  async keep(keys: readonly Uint8Array[], dialect: Dialect): Promise<Failure | undefined> {
+    const unseen = this.#lifetimes.unknown(dialect.database, keys);
+    if (unseen.length === 0) return undefined;
+    const lockOf = (key: Uint8Array): LockId => lockOfKey(dialect.database, key);
+    const place: Place = (channelOf) =>
+      Array.from(
+        Map.groupBy(unseen, (key) => channelOf(lockOf(key))),
+        ([channel, some]) => ({
+          channel,
+          commands: [['ping', []]],
+          isTransaction: false,
+          keys: some,
+          isReused: ALWAYS,
+        }),
+      );
+    try {
+      await this.#send(unseen.map(lockOf), place, dialect, false);
+      if (this.#lifetimes.hasNear) await this.#postponeNear(new Set(unseen));
+      return undefined;
+    } catch (error) {
+      return asFailure(error);
+    }
+  }
+
   /** Sends the unit's only step, which needs the `wanted` locks. Resolves like `send`. */
   sendOnly(
     place: (channelOf: (lock: LockId) => Channel) => readonly Placed[],
@@ -289,8 +317,8 @@ export class SplitUnit {
     return lifetimes.forgetLapsed(dialect.database, keys) ? this.#send(locks, place, dialect, writes) : replies;
   }
 
-  async #postponeNear(): Promise<void> {
-    const areAlive = await this.locks.step([], false, () => this.#lifetimes.postponeNear());
+  async #postponeNear(unseen?: ReadonlySet<Uint8Array>): Promise<void> {
+    const areAlive = await this.locks.step([], false, () => this.#lifetimes.postponeNear(unseen));
     if (!areAlive && !this.locks.hasEffects) throw this.locks.interrupt(LAPSED);
   }
 }
