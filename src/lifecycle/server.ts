@@ -32,7 +32,7 @@ import { Listeners } from './listeners.js';
 import { Maintenance, type MaintenanceParts } from './maintenance.js';
 import { hashKey, makeMemories } from './memories.js';
 import { withHeldClients } from './place/held-clients.js';
-import { leaveRoster, passOnLead } from './place/leaving.js';
+import { awaitSplitScripts, leaveRoster, passOnLead } from './place/leaving.js';
 import type { Placement } from './place/placement.js';
 import { type Deferral, startShardThreads } from './shard-threads.js';
 import { Shutdown } from './shutdown.js';
@@ -509,7 +509,9 @@ export class Server {
     }
     const spareMs = (): number => (how.isHurried === true ? 0 : shutdownTimeout * 1000 - (performance.now() - began));
     if (this.#hasStarted && this.#hasRoster) await leaveRoster(this.parts, spareMs());
-    // Without holders there is no pause, in which an embedded client's next call would still be served.
+    // Without scripts and holders there is no pause, in which an embedded client's next call would still be served.
+    const scripts = awaitSplitScripts(this.parts, spareMs());
+    if (scripts !== undefined) await scripts;
     const holders = this.parts.routing.locks?.stop(shutdownTimeout * LOCKS_GRACE_MS);
     if (holders !== undefined) await holders;
     if (this.parts.routing.isDivided) await passOnLead(this.parts, async () => this.durability?.handOver(), spareMs());

@@ -36,7 +36,7 @@ export class Moves {
   /** Resolves when the client requests that this node has routed to its group so far are answered. */
   settleRequests: () => Promise<void> = () => Promise.resolve();
   /** Runs a change while no split transaction or script has a slot locked. */
-  withoutLocks: (change: () => Promise<void>) => Promise<void> = (change) => change();
+  withoutLocks: (change: () => Promise<void>, limitMs: number) => Promise<void> = (change) => change();
   /** Gives a target what it needs besides keys. */
   prepareTarget: (group: string) => Promise<void> = () => Promise.resolve();
   readonly #parts: Environment & ReplicaParts;
@@ -60,7 +60,7 @@ export class Moves {
       target: (group) => remoteTarget(parts, links, group, () => this.prepareTarget(group)),
       export: (bins, hottestFirst) => data.export(bins, hottestFirst),
       settle: (move) => this.#settleAll(move),
-      withoutLocks: (close) => this.withoutLocks(close),
+      withoutLocks: (close, limitMs) => this.withoutLocks(close, limitMs),
       rate: () => config.current.moveRate,
       isQuiet: (group) => this.#isQuiet(group),
       onEnd: (report) => this.#logEnd(report),

@@ -9,6 +9,8 @@ import type { ServerParts } from '../wiring/index.js';
 /** The parts of `shutdown-timeout` by which the bins must have gone, and the requests of other nodes. */
 const HAND_OVER_PART = 0.8;
 const FORWARDED_PART = 0.85;
+/** The part of the time left after that which is for this node's split scripts. */
+const SPLIT_SCRIPTS_PART = 0.6;
 const POLL_MS = 20;
 /** The time for clients that are at work, and the longest pause after which one counts as idle. */
 const RELEASE_MS = 2000;
@@ -27,6 +29,16 @@ export async function leaveRoster(server: ServerParts, limitMs: number): Promise
     await awaitForwarded(server, since, until);
   }
   await announced;
+}
+
+/** A split script cannot be undone, so those that are running get time to end. Undefined if there are none. */
+export function awaitSplitScripts({ executor: { long } }: ServerParts, limitMs: number): Promise<void> | undefined {
+  const scripts = [...long.running].filter(({ isSplit }) => isSplit);
+  const until = monotonic() + SPLIT_SCRIPTS_PART * limitMs;
+  const wait = async (): Promise<void> => {
+    while (scripts.some((script) => long.running.has(script)) && monotonic() < until) await after(POLL_MS);
+  };
+  return scripts.length === 0 ? undefined : wait();
 }
 
 /** A link that closes under a forwarded write leaves its outcome unknown. So other groups first turn to a new leader. */

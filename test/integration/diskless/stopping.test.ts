@@ -8,9 +8,9 @@ import { Cluster } from '../../support/cluster/cluster.js';
 import type { Link } from '../../support/cluster/link.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { isReady } from '../../support/diskless.js';
-import { ask, statusOf } from '../../support/groups.js';
+import { ask, statusOf, tagIn } from '../../support/groups.js';
 import { waitFor } from '../../support/wait.js';
-import { distinctAt, fill, LONG, startCluster, type Three } from './support.js';
+import { distinctAt, fill, LONG, SPLIT, startCluster, type Three } from './support.js';
 
 /** A wait that used its time up would outlast the test. */
 const PATIENT = { 'shutdown-timeout': 3600 };
@@ -40,6 +40,40 @@ it('serves through shutdown-delay, is not ready, and ends HTTP connections with 
 
   node.process.signal('SIGTERM');
   expect(await node.ended()).toBe(1);
+});
+
+/** Writes until a time, by the clock of the first key's group: TIME stands still in a script. */
+const BUSY_UNTIL = `redis.call('INCR', KEYS[1])
+  repeat redis.call('SET', KEYS[1], 1, 'PX', 1e7) until redis.call('PEXPIRETIME', KEYS[1]) - 1e7 > tonumber(ARGV[1])
+  return redis.call('EXISTS', unpack(KEYS, 2))`;
+
+const hasSplit = (node: ClusterNode) =>
+  waitFor(async () => String(await ask(node, 'INFO', 'cluster')).includes('cluster_cross_slot_splits:1'));
+
+it('lets its own split script end before it stops', LONG, async () => {
+  const [node] = (await startCluster(3, 1, { ...SPLIT, 'shutdown-timeout': 30 })).nodes as Three;
+  const { group, groups } = await statusOf(node);
+  const keys = groups.flatMap(({ id, bins }) => (id === group ? [] : tagIn(bins[0] as number)));
+  const client = await node.open();
+  // The shutdown gives other requests a fifth of its time.
+  const reply = client.call('EVAL', BUSY_UNTIL, keys.length, ...keys, Date.now() + 12_000);
+  await hasSplit(node);
+  expect((await Promise.all([reply, node.terminate()]))[0]).toBe(0);
+});
+
+it('hands all keys over although a split script keeps its locks to the end', LONG, async () => {
+  const options = { ...SPLIT, 'shutdown-timeout': 20, 'cluster-write-timeout': 600_000 };
+  const [a, b, c] = (await startCluster(3, 1, options)).nodes as Three;
+  await fill(a, 'kept');
+  const client = await a.open();
+  onTestFinished(() => client.close());
+  const { group, groups } = await statusOf(b);
+  const keys = groups.flatMap(({ id, bins }) => (id === group ? bins.map(tagIn) : []));
+  const reply = client.call('EVAL', BUSY_UNTIL, keys.length, ...keys, Date.now() + LONG.timeout);
+  await hasSplit(a);
+  await b.terminate();
+  expect(await reply).toMatch(/^-UNKNOWNOUTCOME .*lost its locks/);
+  expect(await distinctAt(c)).toEqual(['kept']);
 });
 
 it.each([1, 3])('a second node waits for the first, and no key is lost (%i copies)', LONG, async (replicas) => {

@@ -262,9 +262,10 @@ export class NodeLocks {
     await nextTurn();
   }
 
-  /** Runs `change` while no slot is locked. After `cluster-write-timeout`, it runs all the same. */
-  async withoutLocks(change: () => Promise<void>): Promise<void> {
-    const end = await this.#granted.reserve(ALL_SLOTS, this.#server.config.current.clusterWriteTimeout);
+  /** Runs `change` while no slot is locked. After `limitMs` or `cluster-write-timeout`, it runs all the same. */
+  async withoutLocks(change: () => Promise<void>, limitMs: number): Promise<void> {
+    const ms = Math.min(limitMs, this.#server.config.current.clusterWriteTimeout);
+    const end = await this.#granted.reserve(ALL_SLOTS, ms);
     try {
       await change();
     } finally {

@@ -15,6 +15,8 @@ import { currentView, type MembershipParts, type OwnGroup } from './own-group.js
 
 /** The part of the time that is for copying. The rest is for the last changes, and for telling the other nodes. */
 const COPY_PART = 0.8;
+/** The part of the remaining time for which a move waits for the holders of slot locks. */
+const HOLDERS_PART = 0.6;
 /** A target gets no keys after the first number of failed moves, and no bins after the second. */
 const FAILURES_WITH_KEYS = 3;
 const FAILURES_MAX = 5;
@@ -133,9 +135,12 @@ export class HandOver {
     const loads = all.filter(({ bin }) => bins.includes(bin));
     // Keys that are too new to be measured must get time too.
     const ms = (until - monotonic()) * Math.max(sum(loads, sizeOf) / sum(all, sizeOf), 1 / (2 * targets.length));
+    // A long script must not use up the time of the later moves.
+    const holdersMs = HOLDERS_PART * (until - monotonic());
     // A short key takes far more memory than its record has bytes.
     const keyBytes = sum(loads, ({ bytes }) => bytes) / sum(loads, ({ keys }) => keys);
-    await own.move(to, bins, { ms, bytes: failures < FAILURES_WITH_KEYS ? room : 0, keys: room / keyBytes });
+    const bytes = failures < FAILURES_WITH_KEYS ? room : 0;
+    await own.move(to, bins, { ms, bytes, keys: room / keyBytes, holdersMs });
     await this.#waitWhile(() => mover.isBusy);
     const { phase, error = '', sentBytes = 0, sentKeys = 0, isCut = false } = mover.reports.at(-1) ?? {};
     const sent = Math.max(sentBytes, sentKeys * keyBytes);

@@ -12,11 +12,13 @@ const STALLED_CHUNKS = 8;
 /** For the rate, a key counts as at least this many bytes: small keys cost more CPU time than their size says. */
 const KEY_BYTES_MIN = 512;
 
-/** Limits on the scan of a move whose source is about to stop. */
+/** Limits on a move whose source is about to stop. */
 export interface CopyLimits {
   readonly ms: number;
   readonly bytes: number;
   readonly keys: number;
+  /** The holders of slot locks may delay the move until this long after its start. */
+  readonly holdersMs: number;
 }
 
 export class Copy {

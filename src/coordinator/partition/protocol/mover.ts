@@ -19,8 +19,8 @@ export interface MoverPorts {
   readonly export: (bins: readonly number[], hottestFirst: boolean) => Promise<BinExport>;
   /** Resolves when the group's nodes have finished their requests for the closing bins, or have had time enough. */
   readonly settle: (move: number) => Promise<void>;
-  /** Runs `close` while no split transaction or script has a slot locked. */
-  readonly withoutLocks: (close: () => Promise<void>) => Promise<void>;
+  /** Runs `close` while no split transaction or script has a slot locked, or after `limitMs`. */
+  readonly withoutLocks: (close: () => Promise<void>, limitMs: number) => Promise<void>;
   /** Bytes per second. */
   readonly rate: () => number;
   /** Whether a group has hardly any requests. */
@@ -118,6 +118,7 @@ export class Mover {
     const { log, clock, rate, isQuiet, settle, withoutLocks } = this.#ports;
     const move = { from: this.#state.id, number };
     const target = this.#ports.target(to);
+    const holdersUntil = clock.elapsed() + (run.limits?.holdersMs ?? Number.POSITIVE_INFINITY);
     const token = await target.begin({ ...move, bins, epoch });
     const source = await this.#ports.export(bins, run.limits !== undefined);
     try {
@@ -128,12 +129,13 @@ export class Mover {
       if (run.limits !== undefined) await run.copy.scanWithin(run.limits);
       else await run.copy.scan(rate, () => isQuiet(move.from) && isQuiet(to));
       await run.copy.catchUp();
-      await withoutLocks(async () => {
+      const close = async (): Promise<void> => {
         run.closedAt = clock.elapsed();
         await log.propose({ type: 'close', number });
         // A follower's write in flight would wait for a new holder of locks, and that holder may wait for this move.
         await settle(number);
-      });
+      };
+      await withoutLocks(close, Math.max(holdersUntil - clock.elapsed(), 0));
       // Few keys change from now on, or none. So the target stores the rest while this group commits the seal.
       await Promise.all([log.propose({ type: 'seal', number }), run.copy.drain()]);
       await run.copy.finish();
