@@ -4,6 +4,7 @@ import { type Answer, Pieces } from '../../../acceptor/clients/handler.js';
 import { RequestWriter, type Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import { atOnce, type Steps } from '../../../acceptor/scheduling/slices.js';
+import { assert } from '../../../base/assert.js';
 import { PROTOCOL_RESP3 } from '../../../engine/layout/batch.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { copyOf } from '../../../shards/wasm/copy.js';
@@ -190,7 +191,7 @@ const BY_DIGEST = /^(\*\d+\r\n)\$\d+\r\nevalsha(_ro|)\r\n\$40\r\n(\w{40})\r\n/i;
 
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
 
-/** Changes whole encoded requests. One byte per character. */
+/** Changes whole requests in RESP. One byte per character. */
 export type Rewrite = (requests: string) => string;
 
 /** Turns the first EVALSHA of each known script into an EVAL, over all calls of the result. */
@@ -206,6 +207,7 @@ export function sourceAdder(sourceOf: (sha: string) => string | undefined): Rewr
     let rewritten = '';
     for (let at = 0, end = 0; at < bytes.length; at = end) {
       end = ends.next(bytes, at);
+      assert(end > at, 'the requests are whole, and in RESP');
       rewritten += requests.slice(at, end).replace(BY_DIGEST, replace);
     }
     return rewritten;

@@ -11,6 +11,7 @@ import type { Connection } from '../../../acceptor/connection/connection.js';
 import { Fifo } from '../../../base/fifo.js';
 import { PlainSocket } from '../../../base/socket/plain-socket.js';
 import { toLatin1 } from '../../../base/system/bytes.js';
+import { PROTOCOL_MEMCACHED } from '../../../engine/layout/batch.js';
 import { abort } from '../links/dial.js';
 import type { Wait } from '../links/silence.js';
 import type { Rewrite } from './call.js';
@@ -206,7 +207,7 @@ export class Relay {
   #broken(socket: Socket): void {
     this.#socket = undefined;
     this.#gathers = false;
-    this.#needsSources = true;
+    this.#needsSources = this.#host.protocol < PROTOCOL_MEMCACHED;
     this.forgetScripts();
     this.isClosed ||= this.isPinned;
     const sent = Array.from({ length: this.#sent.size }, () => this.#sent.shift() as Forwarded);

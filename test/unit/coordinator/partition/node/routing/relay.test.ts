@@ -9,7 +9,11 @@ import { Call, sourceAdder } from '../../../../../../src/coordinator/partition/r
 import { GROUP_DOWN, UNKNOWN_OUTCOME } from '../../../../../../src/coordinator/partition/routing/forwarded.js';
 import { Relay } from '../../../../../../src/coordinator/partition/routing/relay.js';
 import { WholeBundle } from '../../../../../../src/coordinator/partition/routing/whole-bundle.js';
-import { PROTOCOL_RESP2 } from '../../../../../../src/engine/layout/batch.js';
+import {
+  PROTOCOL_MEMCACHED,
+  PROTOCOL_MEMCACHED_BINARY,
+  PROTOCOL_RESP2,
+} from '../../../../../../src/engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX } from '../../../../../../src/engine/layout/reply.js';
 import { BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, MARK_WRITES } from '../../../../../../src/engine/layout/routes.js';
 import { request } from '../../../../../support/raw-client.js';
@@ -54,13 +58,14 @@ function setUp(
   reachable = Number.POSITIVE_INFINITY,
   outcomes = Promise.resolve(),
   adder = () => (requests: string) => requests,
+  protocol = PROTOCOL_RESP2,
 ) {
   const peers: Peer[] = [];
   const [onSlow, onScriptsLost] = [vi.fn(), vi.fn()];
   const connect = async () =>
     peers.length < reachable ? (peers[peers.push(new Peer()) - 1] as unknown as Socket) : undefined;
   const relay = new Relay({
-    protocol: PROTOCOL_RESP2,
+    protocol,
     downError: () => GROUP_DOWN,
     elapsed: () => 0,
     afterTurn: queueMicrotask,
@@ -135,6 +140,16 @@ test('after a break, sends the source of each script once, also while its first 
   await next();
   expect(await next()).toBe(`${named}`);
 });
+
+test.each([PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY])(
+  'repeats requests of protocol %i unchanged',
+  async (protocol) => {
+    const { send, peer } = setUp(2, undefined, () => () => 'rewritten', protocol);
+    send('abc');
+    (await peer(0)).destroy();
+    expect((await peer(1)).received).toBe('abc');
+  },
+);
 
 test('lets a request wait for others only behind many', async () => {
   const { send, peer } = setUp();
