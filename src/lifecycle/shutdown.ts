@@ -143,7 +143,10 @@ export class Shutdown {
   /** Stops reading and runs the requests already received, except those that wait for a client. */
   async #finish(until: number): Promise<void> {
     this.#stopReading();
-    await waitUntil(until, () => !this.#isWorking());
+    await waitUntil(until, () => {
+      this.#parts.server.blocked.recall();
+      return !this.#isWorking();
+    });
   }
 
   /** Exempts the in-process connections that carry requests which have already been received. */

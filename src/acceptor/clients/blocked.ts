@@ -7,8 +7,11 @@ import type { Client } from './client.js';
 /** Why a client is blocked. CLIENT UNBLOCK has no effect on `pause`. */
 export type BlockReason = 'pause' | 'wait' | 'keys' | 'lease';
 
-/** How a wait ended. CLIENT UNBLOCK causes `timeout` or `error`; `closed` means that the client disconnected. */
-export type BlockEnd = 'done' | 'timeout' | 'error' | 'closed';
+/**
+ * How a wait ended. CLIENT UNBLOCK causes `timeout` or `error`; `closed` means that the client disconnected. For `recalled`,
+ * see `Blocked.recall`.
+ */
+export type BlockEnd = 'done' | 'timeout' | 'error' | 'closed' | 'recalled';
 
 export const UNBLOCKED = new Failure('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 
@@ -19,6 +22,8 @@ interface Waiting {
   readonly checkTimeout?: () => void;
   /** The wait has no timeout. */
   readonly isEndless?: boolean;
+  /** Another group may take an element for the client at any time. */
+  readonly isRemote?: boolean;
 }
 
 export class Blocked {
@@ -45,13 +50,14 @@ export class Blocked {
   }
 
   /** Waits until `end` or `unblock` is called for the client, or `ms` milliseconds pass (0 for no timeout). */
-  wait(client: Client, reason: BlockReason, ms = 0): Promise<BlockEnd> {
+  wait(client: Client, reason: BlockReason, ms = 0, isRemote = false): Promise<BlockEnd> {
     client.connection.watch(true);
     return new Promise((resolve) => {
       const timer =
         ms > 0 ? setTimeout(() => this.end(client, 'timeout'), Math.min(ms, TIMER_MAX_MS)).unref() : undefined;
       const waiting: Waiting = {
         reason,
+        isRemote,
         end: (end) => {
           clearTimeout(timer);
           client.connection.watch(false);
@@ -92,6 +98,14 @@ export class Blocked {
     client.mayBlock = false;
     const reason = this.#waiting.get(client)?.[0]?.reason;
     if (reason === 'keys' || reason === 'lease') this.end(client, 'timeout');
+  }
+
+  /**
+   * Ends the waits at other groups, before their clients are closed. Each then gets the element that is on its way, or else
+   * goes on waiting here, where it can get none.
+   */
+  recall(): void {
+    for (const [client, [first]] of this.#waiting) if (first?.isRemote === true) this.end(client, 'recalled');
   }
 
   /** Call when keys may have moved to another group, or this node is down. */

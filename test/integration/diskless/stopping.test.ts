@@ -9,6 +9,7 @@ import type { Link } from '../../support/cluster/link.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { isReady } from '../../support/diskless.js';
 import { ask, statusOf, tagIn } from '../../support/groups.js';
+import type { RawClient } from '../../support/raw-client.js';
 import { waitFor } from '../../support/wait.js';
 import { distinctAt, fill, LONG, SPLIT, startCluster, type Three } from './support.js';
 
@@ -59,6 +60,31 @@ it('lets its own split script end before it stops', LONG, async () => {
   const reply = client.call('EVAL', BUSY_UNTIL, keys.length, ...keys, Date.now() + 12_000);
   await hasSplit(node);
   expect((await Promise.all([reply, node.terminate()]))[0]).toBe(0);
+});
+
+it.each([1, 2])('loses no element of the clients that wait there for %i keys of other nodes', LONG, async (count) => {
+  const [node, other] = (await startCluster(3, 1, { ...SPLIT, ...PATIENT })).nodes as Three;
+  const { group, groups } = await statusOf(node);
+  const keys = groups.flatMap(({ id, bins }) => (id === group ? [] : tagIn(bins[0] as number))).slice(0, count);
+  const [producer, workers] = [await other.open(), await Promise.all(Array.from({ length: 20 }, () => node.open()))];
+  onTestFinished(() => producer.close());
+  let [pushed, popped, isOver] = [0, 0, false];
+  const work = async (worker: RawClient): Promise<void> => {
+    for (; ; popped++) {
+      const reply = await worker.call('BRPOP', ...keys, 0).catch(() => undefined);
+      if (reply === undefined) return;
+      expect(reply).toEqual([keys[0], 'job']);
+    }
+  };
+  const produce = async (): Promise<void> => {
+    for (; !isOver; pushed++) expect(await producer.call('LPUSH', keys[0] as string, 'job')).toBeGreaterThan(0);
+  };
+  const [worked, produced] = [Promise.all(workers.map(work)), produce()];
+  await waitFor(() => popped > 50);
+  await Promise.all([node.terminate(), worked]);
+  isOver = true;
+  await produced;
+  expect(await producer.call('LLEN', keys[0] as string)).toBe(pushed - popped);
 });
 
 it('hands all keys over although a split script keeps its locks to the end', LONG, async () => {

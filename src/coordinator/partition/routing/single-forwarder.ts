@@ -36,6 +36,7 @@ import {
   errorOf,
   type GroupRequest,
   groupRequest,
+  isNull,
   type Received,
   type Words,
 } from './call.js';
@@ -302,12 +303,13 @@ export class SingleForwarder {
       ended = how;
       relay.hangUp();
     };
-    blocked.add(client, { reason: 'keys', end });
+    blocked.add(client, { reason: 'keys', end, isRemote: true });
     if (!client.mayBlock || client.isGone || connection.hasHungUp) blocked.end(client, 'timeout');
     connection.watch(true);
     connection.setAsleep(true);
     connection.onAnswered?.();
     const reply = await sent;
+    if (ended === 'recalled' && isNull(reply) && !client.isGone) ended = await blocked.wait(client, 'keys');
     connection.setAsleep(false);
     connection.watch(false);
     blocked.remove(client);

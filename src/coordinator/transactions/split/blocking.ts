@@ -79,7 +79,7 @@ class BlockedCall {
     if (first !== NOTHING) return first;
     const timeoutMs = timeoutOf(command, args);
     if (timeoutMs === undefined || !client.mayBlock) return answerOf(this.#empty);
-    void server.blocked.wait(client, 'keys', timeoutMs).then((end) => {
+    void server.blocked.wait(client, 'keys', timeoutMs, true).then((end) => {
       this.#end = end;
       this.#wake();
     });
@@ -89,6 +89,7 @@ class BlockedCall {
     try {
       const answer = await this.#waitInQueue();
       if (answer !== NOTHING) return answer;
+      if (this.#end === 'recalled' && !client.isGone) this.#end = await server.blocked.wait(client, 'keys');
       if (this.#end === 'error') return UNBLOCKED;
       return new Raw(Buffer.from(dialectOf(this.#context).protocol === 3 ? '_\r\n' : '*-1\r\n'));
     } finally {
