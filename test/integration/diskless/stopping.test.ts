@@ -48,17 +48,21 @@ const BUSY_UNTIL = `redis.call('INCR', KEYS[1])
   repeat redis.call('SET', KEYS[1], 1, 'PX', 1e7) until redis.call('PEXPIRETIME', KEYS[1]) - 1e7 > tonumber(ARGV[1])
   return redis.call('EXISTS', unpack(KEYS, 2))`;
 
-const hasSplit = (node: ClusterNode) =>
-  waitFor(async () => String(await ask(node, 'INFO', 'cluster')).includes('cluster_cross_slot_splits:1'));
+/** Resolves when BUSY_UNTIL has its locks, and has written. */
+const hasBegun = (nodes: readonly ClusterNode[]) =>
+  waitFor(async () => {
+    const stats = await Promise.all(nodes.map((node) => ask(node, 'INFO', 'commandstats')));
+    return stats.join().includes('cmdstat_incr:');
+  });
 
 it('lets its own split script end before it stops', LONG, async () => {
-  const [node] = (await startCluster(3, 1, { ...SPLIT, 'shutdown-timeout': 30 })).nodes as Three;
+  const [node, ...others] = (await startCluster(3, 1, { ...SPLIT, 'shutdown-timeout': 30 })).nodes as Three;
   const { group, groups } = await statusOf(node);
   const keys = groups.flatMap(({ id, bins }) => (id === group ? [] : tagIn(bins[0] as number)));
   const client = await node.open();
   // The shutdown gives other requests a fifth of its time.
   const reply = client.call('EVAL', BUSY_UNTIL, keys.length, ...keys, Date.now() + 12_000);
-  await hasSplit(node);
+  await hasBegun(others);
   expect((await Promise.all([reply, node.terminate()]))[0]).toBe(0);
 });
 
@@ -96,9 +100,9 @@ it('hands all keys over although a split script keeps its locks to the end', LON
   const { group, groups } = await statusOf(b);
   const keys = groups.flatMap(({ id, bins }) => (id === group ? bins.map(tagIn) : []));
   const reply = client.call('EVAL', BUSY_UNTIL, keys.length, ...keys, Date.now() + LONG.timeout);
-  await hasSplit(a);
+  await hasBegun([b]);
   await b.terminate();
-  expect(await reply).toMatch(/^-UNKNOWNOUTCOME .*lost its locks/);
+  expect(await reply).toMatch(/^-UNKNOWNOUTCOME the script was split /);
   expect(await distinctAt(c)).toEqual(['kept']);
 });
 
