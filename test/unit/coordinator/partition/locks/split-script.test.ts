@@ -14,7 +14,7 @@ function scriptOf() {
   const state = { steps: [] as (string | (() => unknown))[] };
   const locks = { hasEffects: false, wanted: new Set<number>() };
   const lateScripts = new LateScripts();
-  const unit = { locks, call: async () => [integer(1)] };
+  const unit = { locks, keep: async () => undefined, call: async () => [integer(1)] };
   const runSplit = async ({ call }) => {
     for (const step of state.steps) {
       const [name, key] = typeof step === 'string' ? step.split(' ') : [void step()];
@@ -28,7 +28,7 @@ function scriptOf() {
     server as never,
     {} as never,
     unit as never,
-    { flags: 0, code: { sha: SHA } } as never,
+    { flags: 0, code: { sha: SHA }, keys: [] } as never,
   );
   const run = (...steps: typeof state.steps) => {
     state.steps = steps;
