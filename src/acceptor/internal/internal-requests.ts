@@ -7,6 +7,7 @@ import {
   BATCH_CONNECTION,
   BATCH_EXCHANGE,
   BATCH_FORCE,
+  BATCH_HEADER,
   BATCH_LOGGED,
   BATCH_SILENT,
   BATCH_TOGETHER,
@@ -150,7 +151,7 @@ export class InternalRequests {
     const dispatcher = this.#dispatcher;
     const header = this.#begin(command, options);
     this.#abandonAt(options.signal, shard, header.exchange);
-    const batch = writeBatch(header, command, args, hash, options.bound);
+    const batch = writeBatch(header, command, args, hash, options.bound, roomFor(args));
     const result = this.#expect(header.exchange, shard, 0);
     const port = this.#ports[shard] as ShardPort;
     const isForced = options.force === true;
@@ -176,7 +177,7 @@ export class InternalRequests {
     const pending = this.#addPending(header.exchange, shard, 0, (early) => {
       result = early;
     });
-    const batch = writeBatch(header, command, args, this.#hashOfFirstKey(command, args), options.bound);
+    const batch = writeBatch(header, command, args, this.#hashOfFirstKey(command, args), options.bound, roomFor(args));
     this.#dispatcher.sendAtOnce(this.#ports[shard] as ShardPort, batch);
     return result ?? new Promise((resolve) => Object.assign(pending, { resolve }));
   }
@@ -388,6 +389,9 @@ export class InternalRequests {
     this.#dispatcher.sendShort(port, batch, true);
   }
 }
+
+/** A short batch comes from Node.js's pool, because memory of its own costs as much as the rest of the call. */
+const roomFor = (args: readonly Uint8Array[]): Buffer => Buffer.allocUnsafe(BATCH_HEADER + frameSize(args)).fill(0);
 
 /** Appends a record to a reply. Text is copied, even if referenced; values remain references. */
 function addText(pending: Pending, { from, start, end, references: all }: Part): void {

@@ -286,15 +286,15 @@ export class AcceptorRequests {
   }
 
   #read(frame: number, isInHeap: boolean, reason: number): AcceptorRequest {
-    const { bytes, halves, unsigned } = this.#engine;
-    const command = halves[(frame + FRAME_COMMAND) >> 1] as number;
+    const { bytes } = this.#engine;
+    const command = this.#engine.wordAt(frame + FRAME_COMMAND) & 0xffff;
     if (reason === LOCAL_QUEUED) return new FramedRequest(bytes, frame, command, reason);
     const copy =
       !isInHeap && reason === LOCAL_SPREAD && commandById(command)?.isCrossShard ? copyToHeap(this.#engine, frame) : 0;
     if (copy !== 0) return new FramedRequest(bytes, copy, command, reason);
-    const staysThere = isInHeap && isReadInSlices(command, unsigned[(frame + FRAME_ARGC) >> 2] as number, reason);
+    const staysThere = isInHeap && isReadInSlices(command, this.#engine.wordAt(frame + FRAME_ARGC), reason);
     if (staysThere) return new FramedRequest(bytes, frame, command, reason);
-    const { args, spelling } = readFrame(bytes, frame);
+    const { args, spelling } = readFrame(this.#engine.bytesOfFrame(frame), frame);
     return { command, args, spelling, reason };
   }
 

@@ -416,7 +416,7 @@ export class Dispatcher {
   #runIfIdle(port: ShardPort, batch: Uint8Array, amidHolds: boolean, steps: number): boolean {
     if (this.dispatch === 'ring' || !port.tryLock(amidHolds)) return false;
     const nowMs = this.#now();
-    copyBytes(port.engine.bytes, DIRECT_IN, batch, 0, batch.byteLength);
+    copyBytes(port.engine.low.bytes, DIRECT_IN, batch, 0, batch.byteLength);
     port.direct.execute(batch.byteLength, nowMs, this.#deliver, this.onFailure);
     for (let left = steps; left > 0 && port.engine.exports.wantsRescan() !== 0; left--)
       if (!port.direct.stepJob(nowMs, this.#deliver, this.onFailure)) break;

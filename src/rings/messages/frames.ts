@@ -3,6 +3,7 @@
  * the acceptor, writes batches for the acceptor's own requests, and iterates over consecutive batches.
  */
 
+import { copyBytes } from '../../base/copy-bytes.js';
 import {
   ARG_EXTERNAL,
   ARG_LENGTH,
@@ -90,9 +91,11 @@ export class FrameArguments {
   /** The current argument, in memory of its own. */
   copy(): Uint8Array {
     const word = readUint32(this.#bytes, this.#at);
-    return (word & ARG_EXTERNAL) === 0
-      ? this.#bytes.slice(this.#at + 4, this.#at + 4 + (word & ARG_LENGTH))
-      : this.peek();
+    if ((word & ARG_EXTERNAL) !== 0) return this.peek();
+    // `slice` of shared memory takes several times as long.
+    const copy = new Uint8Array(word & ARG_LENGTH);
+    copyBytes(copy, 0, this.#bytes, this.#at + 4, copy.length);
+    return copy;
   }
 
   skip(): void {
@@ -144,17 +147,18 @@ export function writeFrame(view: DataView, command: number, args: readonly Uint8
   }
 }
 
-/** A batch of one frame. */
+/** A batch of one frame. `bytes` are the zeros that it is written over. */
 export function writeBatch(
   header: BatchHeader,
   command: number,
   args: readonly Uint8Array[],
   hash: bigint,
   bound = 0,
+  bytes: Uint8Array = new Uint8Array(BATCH_HEADER + frameSize(args)),
 ): Uint8Array {
-  const bytes = new Uint8Array(BATCH_HEADER + frameSize(args));
-  writeBatchHeader(new DataView(bytes.buffer), header, bytes.byteLength);
-  writeFrame(new DataView(bytes.buffer, BATCH_HEADER), command, args, hash);
+  const { buffer, byteOffset, length } = bytes;
+  writeBatchHeader(new DataView(buffer, byteOffset), header, length);
+  writeFrame(new DataView(buffer, byteOffset + BATCH_HEADER, length - BATCH_HEADER), command, args, hash);
   bytes[BATCH_HEADER + FRAME_BOUND] = bound;
   return bytes;
 }

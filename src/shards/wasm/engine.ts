@@ -7,6 +7,7 @@
 import { performance } from 'node:perf_hooks';
 import { bufferOf, lacksMemory } from '../../base/system/growing-memory.js';
 import type { DiskPort } from '../../disk/port.js';
+import { FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { HEAP, PAGE, PAGES } from '../../engine/layout/memory.js';
 import type { BudgetAccount } from '../../rings/budget.js';
 import type { GrowthExports, GrowthImports } from './admission-exports.js';
@@ -461,6 +462,12 @@ export class Engine implements Views {
   /** The fastest views that have the addresses before `end`. */
   viewsUpTo(end: number): Views {
     return end <= this.low.bytes.length ? this.low : this;
+  }
+
+  /** The fastest view that has all arguments of the frame at this address. */
+  bytesOfFrame(frame: number): Uint8Array {
+    const isWhole = (this.wordAt(frame + FRAME_JOIN) & FRAME_EXTERNALS) === 0;
+    return isWhole ? this.viewsUpTo(frame + (this.wordAt(frame + FRAME_SIZE) >>> 0)).bytes : this.bytes;
   }
 
   /** The 32-bit word at any aligned address, at the speed of `low` if that has it. */

@@ -214,6 +214,8 @@ export function sourceAdder(sourceOf: (sha: string) => string | undefined): Rewr
   };
 }
 
+export const bytesOf = (chunks: readonly Uint8Array[]): number => chunks.reduce((sum, { length }) => sum + length, 0);
+
 export const begins = (reply: Received, text: string): boolean =>
   !(reply instanceof Failure) && Buffer.concat(reply, text.length).toString('latin1') === text;
 

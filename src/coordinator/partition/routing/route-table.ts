@@ -54,6 +54,7 @@ export class RouteTable {
   /** The keys are in several groups, or are about to be. Otherwise requests may mix them freely. */
   hasSlotRules = false;
   #routes = Buffer.alloc(0);
+  #used = new Set<number>();
   /** The group that each route number stands for. */
   #owners: GroupId[] = [];
   /** The table at ROUTES_SCRIPTS may have entries. */
@@ -77,6 +78,7 @@ export class RouteTable {
     const hasChanged =
       !numbered.equals(this.#routes) || owners.join() !== this.#owners.join() || hasSlotRules !== this.hasSlotRules;
     this.#routes = numbered;
+    this.#used = new Set(numbered);
     this.#owners = owners;
     this.hasSlotRules = hasSlotRules;
     this.isDivided = hasSlotRules || numbered.some((route) => route !== ROUTE_HERE);
@@ -142,6 +144,11 @@ export class RouteTable {
     this.isDivided = false;
     this.hasSlotRules = false;
     this.#engine.exports.setRoutes(0);
+  }
+
+  /** Whether any bin has this route. */
+  has(route: number): boolean {
+    return this.#used.has(route);
   }
 
   ownerOf(route: number): GroupId {

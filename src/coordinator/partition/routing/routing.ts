@@ -223,9 +223,9 @@ export class Routing {
     const step = command.keys[0]?.step ?? 1;
     const isMoving = (key: Uint8Array, i: number): boolean =>
       i % step === 0 && this.table.routeOfKey(0, key) === ROUTE_WAIT;
-    if (this.#routes?.includes(ROUTE_WAIT) && (args.length > SEARCHED_MAX || args.some(isMoving))) return WAIT;
+    if (this.table.has(ROUTE_WAIT) && (args.length > SEARCHED_MAX || args.some(isMoving))) return WAIT;
     const here = {
-      group: this.#routes?.includes(ROUTE_HERE) ? this.table.ownerOf(ROUTE_HERE) : undefined,
+      group: this.table.has(ROUTE_HERE) ? this.table.ownerOf(ROUTE_HERE) : undefined,
       run: ways.here,
     };
     const send = (): Promise<Answer> =>

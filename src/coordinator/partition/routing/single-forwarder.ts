@@ -17,6 +17,7 @@ import { encodeReply } from '../../../acceptor/connection/resp.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import { atOnce } from '../../../acceptor/scheduling/slices.js';
+import { andThen } from '../../../acceptor/scheduling/work.js';
 import { takeBytes } from '../../../acceptor/shards/reference.js';
 import { ARGS_AT_ONCE } from '../../../acceptor/turn/acceptor-requests.js';
 import { isAwaitable } from '../../../config/commands/blocking.js';
@@ -30,6 +31,7 @@ import type { GroupId } from '../protocol/map.js';
 import {
   answerOf,
   begins,
+  bytesOf,
   Call,
   type CallOptions,
   encodeRequests,
@@ -82,8 +84,6 @@ const mayBlock = (command: Command, args: readonly Uint8Array[]): boolean =>
 
 export const mayWrite = (command: Command): boolean =>
   command.flags.has('write') || (runsScript(command) && !command.flags.has('readonly'));
-
-export const bytesOf = (chunks: readonly Uint8Array[]): number => chunks.reduce((sum, { length }) => sum + length, 0);
 
 /** Whether a request is short enough to be encoded in one step, and to share a relay. */
 export const isShort = (args: readonly Uint8Array[]): boolean =>
@@ -342,12 +342,12 @@ export class SingleForwarder {
     args: readonly Uint8Array[],
     shares: readonly Share<unknown>[],
     replies: readonly Received[],
-  ): Value | Promise<Value> {
+  ): Answer | Promise<Answer> {
     this.forbidCaching(client, command, args);
     const found = shares.map((share, i) =>
       this.#orMiss(client.connection, command, share.args, replies[i] as Received),
     );
-    return this.#server.slices.run(join(command, shares, found));
+    return andThen(this.#server.slices.run(join(command, shares, found)), answerOf);
   }
 
   async #scatterShares(sender: Connection, command: Command, shares: Share[], here: Here): Promise<Received[]> {

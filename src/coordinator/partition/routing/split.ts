@@ -1,13 +1,15 @@
 /** Takes MGET, MSET, DEL and their like apart by group, and joins the replies. */
 
-import { type Reply, ReplyError, ReplyParser } from '../../../acceptor/clients/in-process/reply-parser.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { copyBytes } from '../../../base/copy-bytes.js';
 import type { Split } from '../../../config/commands/spec.js';
 import type { Command } from '../../../config/commands/table.js';
-import { Failure, OK, type Value } from '../../../rings/messages/value.js';
-import type { Received } from './call.js';
+import { PROTOCOL_RESP3 } from '../../../engine/layout/batch.js';
+import { bytesOf, errorOf, integerOf, type Received } from './call.js';
+import { replyEnds } from './reply-ends.js';
 
 const KEYS_PER_STEP = 128;
+const LF = 0x0a;
 
 /** The keys of one group. */
 export interface Share<Group = string> {
@@ -42,29 +44,56 @@ export function* divide<Group>(
   return [...shares.values()];
 }
 
-/** Decodes one reply, with its strings as bytes. */
-export function* decodeReply(pieces: Received): Steps<Reply | Failure> {
-  if (pieces instanceof Failure) return pieces;
-  const replies: Reply[] = [];
-  const parser = new ReplyParser({ wantsBytes: () => true, reply: (reply) => replies.push(reply), push: () => {} });
-  for (const piece of pieces) {
-    parser.feed(piece);
-    yield;
-  }
-  const [reply = null] = replies;
-  return reply instanceof ReplyError ? new Failure(reply.message) : reply;
+/** The first error stands for the whole request, though other groups may have done their shares. */
+export function* join(
+  command: Command,
+  shares: readonly Share<unknown>[],
+  replies: readonly Received[],
+): Steps<Received> {
+  const failed = replies.find((reply) => errorOf(reply) !== undefined);
+  const split = splitOf(command);
+  if (failed !== undefined || split === 'ok') return failed ?? (replies[0] as Received);
+  if (split === 'array') return [yield* interleave(shares, replies as Buffer[][])];
+  return [Buffer.from(`:${replies.reduce((sum, reply) => sum + (integerOf(reply) as number), 0)}\r\n`, 'latin1')];
 }
 
-/** The first error stands for the whole request, though other groups may have done their shares. */
-export function* join(command: Command, shares: readonly Share<unknown>[], replies: readonly Received[]): Steps<Value> {
-  const split = splitOf(command);
-  const values: Value[] = new Array(split === 'array' ? shares.reduce((n, one) => n + one.positions.length, 0) : 0);
-  let sum = 0;
-  for (const [i, { positions }] of shares.entries()) {
-    const reply = yield* decodeReply(replies[i] as Received);
-    if (reply instanceof Failure) return reply;
-    if (typeof reply === 'number') sum += reply;
-    if (Array.isArray(reply)) for (const [j, position] of positions.entries()) values[position] = reply[j] as Value;
+/** Puts the elements of the shares' arrays in the order of the request's keys. They are in the client's protocol already. */
+function* interleave(shares: readonly Share<unknown>[], replies: readonly (readonly Buffer[])[]): Steps<Buffer> {
+  const sources = new Array<Cursor>(shares.reduce((count, { positions }) => count + positions.length, 0));
+  let size = 0;
+  for (const [i, pieces] of replies.entries()) {
+    const cursor = afterHeader(pieces);
+    for (const position of (shares[i] as Share).positions) sources[position] = cursor;
+    size += bytesOf(pieces);
   }
-  return split === 'array' ? values : split === 'sum' ? sum : OK;
+  // The shares' headers together are no shorter than the whole array's.
+  const joined = Buffer.allocUnsafe(size);
+  const ends = replyEnds(PROTOCOL_RESP3);
+  let to = joined.write(`*${sources.length}\r\n`, 'latin1');
+  for (let position = 0; position < sources.length;) {
+    const source = sources[position] as Cursor;
+    const piece = source.pieces[source.index] as Buffer;
+    const end = ends.next(piece, source.at);
+    const length = (end < 0 ? piece.length : end) - source.at;
+    copyBytes(joined, to, piece, source.at, length);
+    to += length;
+    source.at = Math.max(end, 0);
+    if (end < 0) source.index++;
+    if (end < 0 || ++position % KEYS_PER_STEP === 0) yield;
+  }
+  return joined.subarray(0, to);
+}
+
+/** A place in a reply, whose pieces may end at any byte. */
+interface Cursor {
+  readonly pieces: readonly Buffer[];
+  index: number;
+  at: number;
+}
+
+function afterHeader(pieces: readonly Buffer[]): Cursor {
+  for (let index = 0; ; index++) {
+    const piece = pieces[index] as Buffer;
+    for (let at = 0; at < piece.length;) if (piece[at++] === LF) return { pieces, index, at };
+  }
 }

@@ -10,7 +10,8 @@ import { Failure, OK } from '../../../rings/messages/value.js';
 import type { Channel, Dialect, Placed } from '../../partition/locks/channel.js';
 import type { NodeLocks } from '../../partition/locks/node-locks.js';
 import type { Received } from '../../partition/routing/call.js';
-import { bytesOf, SHARED_MAX } from '../../partition/routing/single-forwarder.js';
+import { bytesOf } from '../../partition/routing/call.js';
+import { SHARED_MAX } from '../../partition/routing/single-forwarder.js';
 import { type Sender, SplitUnit } from './unit.js';
 
 /** Its keys are in database 0, since any other lies in one slot. */
@@ -20,7 +21,7 @@ export interface Batch {
   readonly writes: boolean;
   readonly place: (channelOf: (slot: number) => Channel) => readonly Placed[];
   /** Takes the replies to the result of `place`. */
-  readonly answer: (replies: readonly Received[], dialect: Dialect) => Answer;
+  readonly answer: (replies: readonly Received[]) => Answer;
 }
 
 /** Batches of one connection, in their order. */
@@ -139,7 +140,7 @@ async function runTogether(members: readonly Share[], dialect: Dialect): Promise
         const own = placed[i]?.[k]?.map(() => left.next().value as Received);
         if (own === undefined) return NO_REPLY;
         sender.connection.forwarded.noteReplies(1, bytesOf(own.flatMap((one) => (one instanceof Failure ? [] : one))));
-        return batch.answer(own, dialect);
+        return batch.answer(own);
       }),
     );
     return OK;

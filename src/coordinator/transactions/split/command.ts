@@ -12,9 +12,9 @@ import { slotOf } from '../../../base/slots.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import type { Channel } from '../../partition/locks/channel.js';
 import type { NodeLocks } from '../../partition/locks/node-locks.js';
-import { answerOf, errorOf, type Received } from '../../partition/routing/call.js';
+import { answerOf, bytesOf, errorOf, type Received } from '../../partition/routing/call.js';
 import { GROUP_DOWN } from '../../partition/routing/forwarded.js';
-import { bytesOf, isShort, mayWrite } from '../../partition/routing/single-forwarder.js';
+import { isShort, mayWrite } from '../../partition/routing/single-forwarder.js';
 import { divide, type Share, splitOf } from '../../partition/routing/split.js';
 import type { Batch } from './cohort.js';
 import { asFailure, failedPartWay } from './errors.js';
@@ -116,6 +116,6 @@ function batchOf({ command, args }: Context): Batch {
       shares = atOnce(divide(command, args, () => channels.next().value as Channel));
       return shares.map(({ group: channel, args: words }) => ({ channel, requests: [[command.name, words]] }));
     },
-    answer: (replies, dialect) => answerOf(atOnce(joinReplies(command, shares, replies, dialect))),
+    answer: (replies) => answerOf(atOnce(joinReplies(command, shares, replies))),
   };
 }

@@ -1,13 +1,12 @@
 /** Reads whole keys, as the commands that recreate them or as dumps. */
+
 import { type CacheEntry, requestsOfEntry } from '../../../acceptor/clients/in-process/cache-entry.js';
-import type { Reply } from '../../../acceptor/clients/in-process/reply-parser.js';
-import { atOnce, type Slices } from '../../../acceptor/scheduling/slices.js';
+import { type Reply, ReplyError, ReplyParser } from '../../../acceptor/clients/in-process/reply-parser.js';
+import { atOnce, type Slices, type Steps } from '../../../acceptor/scheduling/slices.js';
 import { sumOf } from '../../../base/sum.js';
 import { monotonic } from '../../../base/system/clocks.js';
 import { Failure } from '../../../rings/messages/value.js';
-import { begins, integerOf, type Received, type Words } from '../../partition/routing/call.js';
-import { bytesOf } from '../../partition/routing/single-forwarder.js';
-import { decodeReply } from '../../partition/routing/split.js';
+import { begins, bytesOf, integerOf, type Received, type Words } from '../../partition/routing/call.js';
 import type { Dumps } from '../scripts/task.js';
 
 /** Commands on one key. Several run as a transaction. */
@@ -121,4 +120,17 @@ export function copyOf(key: Uint8Array, value: Buffer | CacheEntry | null, expir
   const plain = [['set', key, value[0], ...(expiresAt < 0 ? [] : ['pxat', expiresAt])]];
   const requests = requestsOfEntry(key, value, expiresAt, 'absolute') ?? plain;
   return { expiresAt, commands: requests.map(([name, ...args]) => [String(name).toLowerCase(), args]) };
+}
+
+/** Decodes one reply, with its strings as bytes. */
+function* decodeReply(pieces: Received): Steps<Reply | Failure> {
+  if (pieces instanceof Failure) return pieces;
+  const replies: Reply[] = [];
+  const parser = new ReplyParser({ wantsBytes: () => true, reply: (reply) => replies.push(reply), push: () => {} });
+  for (const piece of pieces) {
+    parser.feed(piece);
+    yield;
+  }
+  const [reply = null] = replies;
+  return reply instanceof ReplyError ? new Failure(reply.message) : reply;
 }

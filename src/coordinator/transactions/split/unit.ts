@@ -6,7 +6,6 @@
 import { setTimeout as after } from 'node:timers/promises';
 import type { Client } from '../../../acceptor/clients/client.js';
 import type { Answer, CommandContext } from '../../../acceptor/clients/handler.js';
-import { encodeReply } from '../../../acceptor/connection/resp.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import { eachKey } from '../../../config/commands/find-keys.js';
@@ -80,12 +79,10 @@ export function* joinReplies(
   command: Command,
   shares: readonly Share<unknown>[],
   replies: readonly Received[],
-  { protocol }: Dialect,
 ): Steps<Received> {
   const errors = replies.flatMap((reply) => errorOf(reply) ?? []);
-  if (errors.length === 0) return [encodeReply(yield* join(command, shares, replies), protocol)];
-  if (mayWrite(command) && errors.length < replies.length) return failedPartWay('command', errors[0] as string);
-  return replies.find((reply) => errorOf(reply) !== undefined) as Received;
+  const isPartial = mayWrite(command) && errors.length !== 0 && errors.length < replies.length;
+  return isPartial ? failedPartWay('command', errors[0] as string) : yield* join(command, shares, replies);
 }
 
 export class SplitUnit {
@@ -294,7 +291,7 @@ export class SplitUnit {
       }));
     };
     const replies = await this.#send(locks, place, dialect, mayWrite(command));
-    return slices.run(joinReplies(command, shares, replies, dialect));
+    return slices.run(joinReplies(command, shares, replies));
   }
 
   /** Rejects with START_OVER, or with the error that ends the unit. */
