@@ -5,7 +5,6 @@
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
 import type { Connection } from '../acceptor/connection/connection.js';
 import { takenBy } from '../acceptor/connection/output-limit.js';
@@ -13,6 +12,7 @@ import type { Address } from '../acceptor/lifecycle.js';
 import { isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
 import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
 import type { TlsHandshaker } from '../acceptor/tls/handshaker.js';
+import { monotonic } from '../base/system/clocks.js';
 import { TIMER_MAX_MS, timerMs } from '../base/timer.js';
 import { plainPortOf } from '../config/plain-ports.js';
 import { expectBody } from './body.js';
@@ -352,8 +352,7 @@ export class HttpService {
     for (;;) {
       for (const connection of this.#plain) connection.windDown();
       for (const listener of this.#listeners) listener.closeIdleConnections();
-      if ((this.#open.size + this.#plain.size === 0 && this.#context.listeners.isEmpty) || performance.now() >= until)
-        break;
+      if ((this.#open.size + this.#plain.size === 0 && this.#context.listeners.isEmpty) || monotonic() >= until) break;
       await after(DRAIN_POLL_MS);
     }
     this.dropConnections();

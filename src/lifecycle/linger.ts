@@ -3,8 +3,8 @@
  * and HTTP responses end their connections.
  */
 
-import { setTimeout as after } from 'node:timers/promises';
 import { monotonic } from '../base/system/clocks.js';
+import { pollWhile } from '../base/system/poll.js';
 import { within } from '../base/system/within.js';
 import { isIndispensable } from '../coordinator/topology/tolerance.js';
 import type { HttpService } from '../http/index.js';
@@ -12,7 +12,6 @@ import type { ServerParts } from './wiring/index.js';
 
 /** The part of `shutdown-timeout` for which a node waits until the cluster can spare it. */
 const SPARE_PART = 0.5;
-const POLL_MS = 20;
 
 /** Resolves to the time that it has taken of `shutdown-timeout`. `isCut` ends it early. */
 export async function linger(
@@ -22,9 +21,8 @@ export async function linger(
 ): Promise<number> {
   const { config, cluster, groups, log } = server;
   const { shutdownDelay, shutdownTimeout } = config.current;
-  const waitWhile = async (holds: () => boolean, ms: number): Promise<void> => {
-    for (const until = monotonic() + ms; holds() && !isCut() && monotonic() < until;) await after(POLL_MS);
-  };
+  const waitWhile = (holds: () => boolean, ms: number): Promise<void> =>
+    pollWhile(() => holds() && !isCut(), monotonic() + ms);
   await waitWhile(() => true, shutdownDelay * 1000);
   const began = monotonic();
   const limitMs = SPARE_PART * shutdownTimeout * 1000;

@@ -8,8 +8,6 @@
  * If saving fails, the shutdown is cancelled, because memory holds the only copy of the data.
  */
 
-import { performance } from 'node:perf_hooks';
-import { setTimeout as after } from 'node:timers/promises';
 import type { Client } from '../acceptor/clients/client.js';
 import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
@@ -18,6 +16,8 @@ import type { PubSubParts } from '../acceptor/pubsub/parts.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { IoThreads } from '../acceptor/sockets/threads/io-threads.js';
 import type { UdpListener } from '../acceptor/sockets/udp/listener.js';
+import { monotonic } from '../base/system/clocks.js';
+import { pollWhile } from '../base/system/poll.js';
 import type { HttpService } from '../http/index.js';
 import type { Durability } from './durability/durability.js';
 import { isInChange } from './durability/without-changes.js';
@@ -26,7 +26,6 @@ import type { Saves } from './snapshot/save/saves.js';
 /** Deadlines for finishing and draining, as fractions of `shutdown-timeout`. The rest is for the process to exit. */
 const RECEIVED_PART = 0.2;
 const CLIENTS_PART = 0.9;
-const POLL_MS = 5;
 
 export interface ShutdownParts {
   readonly server: RequestParts & SchedulingParts & ClientParts & PubSubParts;
@@ -64,7 +63,7 @@ export class Shutdown {
   ): Promise<string | undefined> {
     const { server, stopAccepting } = this.#parts;
     const durability = this.#parts.durability();
-    const began = performance.now();
+    const began = monotonic();
     const soon = began + limitMs * RECEIVED_PART;
     const until = isHurried ? soon : began + limitMs * CLIENTS_PART;
     const handedOver = durability?.handOver();
@@ -79,7 +78,7 @@ export class Shutdown {
       this.isPersisting = true;
       await this.#finish(soon);
       server.publisher.finish();
-      const relayed = waitUntil(soon, () => server.publisher.relay?.isSending !== true);
+      const relayed = pollWhile(() => server.publisher.relay?.isSending === true, soon);
       await Promise.all([this.#closeLog(durability, saves, handedOver), this.#drain(until), relayed]);
       return undefined;
     }
@@ -118,7 +117,7 @@ export class Shutdown {
     await this.#finish(soon);
     this.#holdChanges(true);
     dispatcher.turn();
-    await waitUntil(soon, () => ![...clients].some((client) => this.#isChanging(client)));
+    await pollWhile(() => [...clients].some((client) => this.#isChanging(client)), soon);
     // Writes still in progress may miss the snapshot, so they must not be acknowledged.
     for (const client of clients) if (this.#isChanging(client)) clients.close(client);
     // Reads are served during the save.
@@ -143,10 +142,10 @@ export class Shutdown {
   /** Stops reading and runs the requests already received, except those that wait for a client. */
   async #finish(until: number): Promise<void> {
     this.#stopReading();
-    await waitUntil(until, () => {
+    await pollWhile(() => {
       this.#parts.server.blocked.recall();
-      return !this.#isWorking();
-    });
+      return this.#isWorking();
+    }, until);
   }
 
   /** Exempts the in-process connections that carry requests which have already been received. */
@@ -188,10 +187,10 @@ export class Shutdown {
     const web = http?.stop(until).then(() => {
       hasWeb = false;
     });
-    await waitUntil(until, () => !this.#closeFinished() && !hasWeb);
+    await pollWhile(() => this.#closeFinished() || hasWeb, until);
     udp.close();
     for (const { connection } of clients) connection.socket.destroy();
-    await Promise.all([web, this.#parts.threads.stop(Math.max(until - performance.now(), 0))]);
+    await Promise.all([web, this.#parts.threads.stop(Math.max(until - monotonic(), 0))]);
     await this.#parts.saves.stop();
   }
 
@@ -218,9 +217,4 @@ export class Shutdown {
 /** Such a client is closed last, because it takes the close to mean that the server has stopped. */
 function awaitsShutdown({ connection, lastLocal }: Client): boolean {
   return connection.command.isRunning && lastLocal?.name === 'shutdown';
-}
-
-/** Polls until the condition holds or `performance.now()` reaches `time`. */
-async function waitUntil(time: number, condition: () => boolean): Promise<void> {
-  while (!condition() && performance.now() < time) await after(POLL_MS);
 }

@@ -3,6 +3,7 @@
 import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
 import type { Client } from '../../acceptor/clients/client.js';
 import { monotonic } from '../../base/system/clocks.js';
+import { pollWhile } from '../../base/system/poll.js';
 import { within } from '../../base/system/within.js';
 import type { ServerParts } from '../wiring/index.js';
 
@@ -11,7 +12,6 @@ const HAND_OVER_PART = 0.8;
 const FORWARDED_PART = 0.85;
 /** The part of the time left after that which is for this node's split scripts. */
 const SPLIT_SCRIPTS_PART = 0.6;
-const POLL_MS = 20;
 /** The time for clients that are at work, and the longest pause after which one counts as idle. */
 const RELEASE_MS = 2000;
 const IDLE_MS = 100;
@@ -35,10 +35,7 @@ export async function leaveRoster(server: ServerParts, limitMs: number): Promise
 export function awaitSplitScripts({ executor: { long } }: ServerParts, limitMs: number): Promise<void> | undefined {
   const scripts = [...long.running].filter(({ isSplit }) => isSplit);
   const until = monotonic() + SPLIT_SCRIPTS_PART * limitMs;
-  const wait = async (): Promise<void> => {
-    while (scripts.some((script) => long.running.has(script)) && monotonic() < until) await after(POLL_MS);
-  };
-  return scripts.length === 0 ? undefined : wait();
+  return scripts.length === 0 ? undefined : pollWhile(() => scripts.some((script) => long.running.has(script)), until);
 }
 
 /** A link that closes under a forwarded write leaves its outcome unknown. So other groups first turn to a new leader. */
@@ -53,7 +50,7 @@ export async function passOnLead(server: ServerParts, handOver: () => Promise<vo
 /** Other nodes have sent requests until they heard of a change at `since`, and may still be connecting for some. */
 async function awaitForwarded({ groups, routing }: ServerParts, since: number, until: number): Promise<void> {
   const quietAt = since + groups.links.times.roundMs;
-  while ((monotonic() < quietAt || routing.incoming.areBusy) && monotonic() < until) await after(POLL_MS);
+  await pollWhile(() => monotonic() < quietAt || routing.incoming.areBusy, until);
 }
 
 /**

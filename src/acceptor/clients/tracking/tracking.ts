@@ -11,6 +11,7 @@
  * copy of it. Output that the client may not get in one read also begins with a copy.
  */
 
+import { bulk } from '../../../base/bulk.js';
 import { toLatin1 } from '../../../base/system/bytes.js';
 import { CLASS_CHANGES, CLASS_TRACKING, NOTE_ALL_OUTDATED, NOTE_READ } from '../../../engine/layout/note.js';
 import type { KeyNote } from '../../../rings/messages/notes.js';
@@ -45,10 +46,6 @@ function repeated(invalidations: string): string {
 
 function brokenRedirectText(client: number): string {
   return `>2\r\n${bulk('tracking-redir-broken')}:${client}\r\n`;
-}
-
-function bulk(text: string): string {
-  return `$${text.length}\r\n${text}\r\n`;
 }
 
 /** Invalidated keys; null means all keys. */

@@ -1,4 +1,5 @@
 /** Writes the requests of a trace in each protocol. */
+import { bulk } from '../../../base/bulk.js';
 import type { Target } from '../plan/target.js';
 import { KEYS_PATH } from '../plan/target-url.js';
 import { type Action, quoted, scaledMs, TraceError } from '../trace/request.js';
@@ -30,10 +31,6 @@ export function encodeCommand(words: readonly string[]): Encoded {
 
 function plain(head: string): Encoded {
   return { head, size: 0, tail: '' };
-}
-
-function bulk(word: string): string {
-  return `$${word.length}\r\n${word}\r\n`;
 }
 
 function withValue(command: string, key: string, size: number, options: readonly string[]): Encoded {

@@ -2,12 +2,13 @@
  * Commands on the whole leaderless database. They first bring this node's store up to date and then walk over it in
  * slices, so they see every change that was acknowledged before they began, and perhaps later ones.
  */
+
+import { bulk } from '../../../base/bulk.js';
 import { Fifo } from '../../../base/fifo.js';
 import { matchesGlob } from '../../../base/glob.js';
 import { WRONG_ARITY } from '../../../config/commands/texts/templates.js';
 import { TEXTS } from '../../../config/commands/texts.js';
 import { findCallable, matchesArity } from '../../../coordinator/transactions/runner/callable.js';
-import { bulk } from '../../../coordinator/transactions/runner/ordered/replies.js';
 import type { RegisterCommand } from '../../../rings/messages/registers.js';
 import type { Machine, Value } from '../../paxos/ports.js';
 import { SAVED_PAGE, writeSavedPage } from './saved-page.js';

@@ -1,12 +1,12 @@
 /** EVAL and EVAL_RO on a register's value. */
 import { createHash } from 'node:crypto';
+import { bulk } from '../../../base/bulk.js';
 import { eachKey } from '../../../config/commands/find-keys.js';
 import { keyAccess } from '../../../config/commands/key-spec.js';
 import type { Command } from '../../../config/commands/table.js';
 import { TEXTS } from '../../../config/commands/texts.js';
 import { fail } from '../../../coordinator/transactions/runner/convert/errors.js';
 import { ALLOW_OOM, NO_WRITES, UNDECLARED } from '../../../coordinator/transactions/runner/flags.js';
-import { bulk } from '../../../coordinator/transactions/runner/ordered/replies.js';
 import type { Denial, ScriptHost, ScriptResult, ScriptRun } from '../../../coordinator/transactions/runner/run.js';
 import { runScript } from '../../../coordinator/transactions/runner/runner.js';
 import type { KeyRules, RegisterCommand } from '../../../rings/messages/registers.js';

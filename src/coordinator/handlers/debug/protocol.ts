@@ -1,4 +1,5 @@
 /** DEBUG PROTOCOL: a sample reply of each RESP type, for testing client libraries. */
+import { bulk } from '../../../base/bulk.js';
 import { PROTOCOL_RESP3 } from '../../../engine/layout/batch.js';
 import { Double, Failure, Raw, SetOf, type Value, Verbatim } from '../../../rings/messages/value.js';
 
@@ -6,10 +7,6 @@ const BIG = '1234567999999999999999999999999999999';
 
 function raw(text: string): Raw {
   return new Raw(Buffer.from(text));
-}
-
-function bulk(text: string): string {
-  return `$${text.length}\r\n${text}\r\n`;
 }
 
 /** Sample replies by type name. `resp3` is true if the connection uses RESP3. */

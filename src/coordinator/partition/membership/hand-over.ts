@@ -5,6 +5,7 @@
 
 import { setTimeout as after } from 'node:timers/promises';
 import { monotonic } from '../../../base/system/clocks.js';
+import { pollWhile } from '../../../base/system/poll.js';
 import { within } from '../../../base/system/within.js';
 import { partingMove, roomOf } from '../plan/drain.js';
 import { type GroupView, isOrphan, upGroups } from '../plan/view.js';
@@ -20,7 +21,7 @@ const HOLDERS_PART = 0.6;
 /** A target gets no keys after the first number of failed moves, and no bins after the second. */
 const FAILURES_WITH_KEYS = 3;
 const FAILURES_MAX = 5;
-const POLL_MS = 5;
+const BUSY_TARGET_MS = 50;
 
 /** At least 1, so that it can divide. */
 const sum = (loads: readonly BinLoad[], of: (load: BinLoad) => number): number =>
@@ -69,8 +70,8 @@ export class HandOver {
     return monotonic() < until ? 'it has no lease' : 'shutdown-timeout is too short';
   }
 
-  async #waitWhile(holds: () => boolean): Promise<void> {
-    while (!this.#isOver && holds()) await after(POLL_MS);
+  #waitWhile(holds: () => boolean): Promise<void> {
+    return pollWhile(() => !this.#isOver && holds());
   }
 
   get #state(): GroupState {
@@ -129,7 +130,7 @@ export class HandOver {
     if (targets.length === 0) throw new Error('no other node takes them');
     const { to, bins } = partingMove(source, targets, this.#served);
     const target = targets.find(({ id }) => id === to) as GroupView;
-    if (target.report?.isImporting === true) return after(10 * POLL_MS);
+    if (target.report?.isImporting === true) return after(BUSY_TARGET_MS);
     const { failures = 0, room = await this.#roomOf(target) } = this.#targets.get(to) ?? {};
     const all = source.report?.bins ?? [];
     const loads = all.filter(({ bin }) => bins.includes(bin));

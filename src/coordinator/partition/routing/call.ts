@@ -5,6 +5,7 @@ import { RequestWriter, type Word } from '../../../acceptor/clients/in-process/r
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import { atOnce, type Steps } from '../../../acceptor/scheduling/slices.js';
 import { assert } from '../../../base/assert.js';
+import { bulk } from '../../../base/bulk.js';
 import { PROTOCOL_RESP3 } from '../../../engine/layout/batch.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { copyOf } from '../../../shards/wasm/copy.js';
@@ -188,8 +189,6 @@ export function* encodeRequests(requests: Iterable<Words>): Steps<Uint8Array[]> 
 
 /** The start of an EVALSHA or EVALSHA_RO, up to its digest. */
 const BY_DIGEST = /^(\*\d+\r\n)\$\d+\r\nevalsha(_ro|)\r\n\$40\r\n(\w{40})\r\n/i;
-
-const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
 
 /** Changes whole requests in RESP. One byte per character. */
 export type Rewrite = (requests: string) => string;

@@ -87,7 +87,7 @@ export class Relay {
   isPinned = false;
   /** The SHA-1s of the scripts whose source has gone over the present socket. */
   readonly scripts = new Set<string>();
-  /** Unsent requests may name a script whose source has gone over an earlier socket, or is with a held request. */
+  /** Set after a socket has broken: the other node may lack the scripts that the next requests name by digest. */
   #needsSources = false;
   /** All requests fail from now on. */
   isClosed = false;
@@ -207,6 +207,7 @@ export class Relay {
   #broken(socket: Socket): void {
     this.#socket = undefined;
     this.#gathers = false;
+    // Memcached has no scripts, and its requests cannot be read as RESP.
     this.#needsSources = this.#host.protocol < PROTOCOL_MEMCACHED;
     this.forgetScripts();
     this.isClosed ||= this.isPinned;

@@ -1,4 +1,5 @@
 /** Takes apart and puts together replies that consist of bulk strings. Nothing here is charged to the script. */
+import { bulk } from '../../../../base/bulk.js';
 import type { Reply } from '../../session/contract.js';
 import { replyOf } from '../convert/from-resp.js';
 
@@ -53,10 +54,6 @@ export function lineEnd(bytes: Buffer, at: number): number {
 /** The first line, with its end. */
 export function headerOf({ bytes, start }: Reply): string {
   return bytes.toString('latin1', start, lineEnd(bytes, start));
-}
-
-export function bulk(text: string): string {
-  return `$${text.length}\r\n${text}\r\n`;
 }
 
 export function listReply(header: string, strings: readonly string[]): Reply {

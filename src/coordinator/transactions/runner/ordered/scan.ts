@@ -3,6 +3,7 @@
  * them advance by the names' keyed hashes. So a page here is the next matches by hash, and its cursor the hash after it.
  */
 
+import { bulk } from '../../../../base/bulk.js';
 import type { Command } from '../../../../config/commands/table.js';
 import { DIRECT_IN } from '../../../../engine/layout/memory.js';
 import { SHARDS_MAX } from '../../../../engine/layout/placement.js';
@@ -11,7 +12,7 @@ import type { Reply } from '../../session/contract.js';
 import type { Session } from '../../session/session.js';
 import { SHORT_MAX } from '../../session/write-frame.js';
 import { isError, replyOf } from '../convert/from-resp.js';
-import { bulk, listReply, stringsOf } from './replies.js';
+import { listReply, stringsOf } from './replies.js';
 
 /** As in Redis, a small value comes whole, whatever COUNT says. */
 const PAGE_MIN = 128;
