@@ -457,6 +457,20 @@ it('keeps a declared key that expires together with one that a script has found'
   expect(await reply).toMatch(/^both or none$|^-UNKNOWNOUTCOME /);
 });
 
+it.each([
+  ['EVAL', "redis.call('KEYS', ARGV[1])"],
+  ['EVAL', "redis.call('SCAN', 0, 'MATCH', ARGV[1], 'COUNT', 1000000)[2]"],
+  ['EVAL_RO', "redis.call('KEYS', ARGV[1])"],
+])('lets %s find each key that %s has listed', async (command, listing) => {
+  const script = `local listed = ${listing} local found = 0
+    ${DAWDLE}
+    for _, key in ipairs(listed) do found = found + redis.call('EXISTS', key) end
+    return #listed - found`;
+  const keys = [KEY, FAR].flatMap((tag) => [1, 2, 3, 4].map((i) => `${tag}:brief:${i}`));
+  const writes = keys.map((key, i) => ['SET', key, 1, 'PX', 5 * 2 ** (i % 4)]);
+  expect(await pipe(far, ...writes, [command, script, 2, KEY, FAR, '*:brief:*'])).toBe(0);
+});
+
 it('leaves the expiry that a key had, or that a step has given it', async () => {
   const script = `redis.call('PEXPIRE', KEYS[1], 1900) local at = redis.call('PEXPIRETIME', KEYS[1])
     redis.call('INCR', KEYS[1]) redis.call('SET', KEYS[2], 1, 'PX', 50) redis.call('PERSIST', KEYS[2]) return at`;

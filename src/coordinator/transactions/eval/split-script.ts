@@ -11,6 +11,7 @@ import type { StatsParts } from '../../../acceptor/stats/parts.js';
 import { isWord } from '../../../config/commands/find-keys.js';
 import { type Command, commandById } from '../../../config/commands/table.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
+import type { Dialect } from '../../partition/locks/channel.js';
 import type { DeadlockRisk } from '../../partition/locks/late-scripts.js';
 import { START_OVER } from '../../partition/locks/lock-client.js';
 import { ESCALATION_LOCK, lockOfKey, locksOfKeys } from '../../partition/locks/lock-id.js';
@@ -27,7 +28,7 @@ import { nameOf } from '../scripts/needs.js';
 import type { ScriptParts } from '../scripts/scripts.js';
 import type { Dumps, SplitCall } from '../scripts/task.js';
 import type { ScriptThread } from '../scripts/threads/thread.js';
-import { dumpSmall } from '../split/copies.js';
+import { decoded, dumpSmall } from '../split/copies.js';
 import { asFailure, failedPartWay, isInterruption } from '../split/errors.js';
 import { ALWAYS, SplitUnit } from '../split/unit.js';
 import { byteStrings } from './eval.js';
@@ -36,6 +37,10 @@ export type SplitParts = Environment & ForwardingParts & StatsParts & ClusterPar
 
 /** Each page of a SCAN costs a round trip, so its default of 10 keys is raised. */
 const SCAN_COUNT: readonly Buffer[] = [Buffer.from('count'), Buffer.from('1000')];
+
+const LISTINGS: readonly string[] = ['keys', 'scan'];
+/** A script without this in its source only lists and deletes keys, so it cannot mind if one expires first. */
+const OTHER_CALL = /call(?!\s*\(\s*["'](?:keys|scan|del|unlink)["'])/i;
 
 /** Whether a command may have written in spite of this error. */
 export function mayFailPartly(command: Command, args: readonly unknown[], error: string): boolean {
@@ -147,11 +152,27 @@ export class SplitScript {
     return dumpSmall(ask, database, this.#locked(keys)).catch(asFailure);
   };
 
-  #keepDeclared(protocol: number): Promise<Failure | undefined> {
+  /** Comes before the first call, which keeps its own keys. */
+  async #keepDeclared({ protocol, database: selected, args: [first] }: SplitCall): Promise<boolean | Failure> {
     const { database, keys } = this.#run;
     this.#isFresh = false;
-    const locked = this.#locked([...new Set(keys)]).map((key) => Buffer.from(key, 'latin1'));
-    return this.#unit.keep(locked, { database, protocol });
+    const locked = this.#locked([...new Set(keys)]);
+    if (database === selected && locked.every((key) => key === first)) return false;
+    return this.#unit.keep(
+      locked.map((key) => Buffer.from(key, 'latin1')),
+      { database, protocol },
+    );
+  }
+
+  /** Keeps the keys that KEYS or SCAN lists. One may have expired just before that, so it lists them again. */
+  async #list(command: Command, args: readonly Uint8Array[], dialect: Dialect): Promise<Received[] | Failure> {
+    for (;;) {
+      const sent = await this.#unit.call(command, args, dialect);
+      if (sent instanceof Failure || errorOf(sent[0] as Received) !== undefined) return sent;
+      const reply = (await decoded(this.#server.slices, sent[0] as Received)) as unknown[];
+      const kept = await this.#unit.keep((command.name === 'scan' ? reply[1] : reply) as Uint8Array[], dialect);
+      if (kept !== true) return kept || sent;
+    }
   }
 
   readonly #callEach = async (calls: readonly SplitCall[]): Promise<Uint8Array | Failure> => {
@@ -173,8 +194,10 @@ export class SplitScript {
     const isFirstWrite = !locks.hasEffects && mayWrite(command);
     if (isFirstWrite && this.mayEscalate && lateScripts.riskOf(nameOf(this.#run)) !== 'unlikely')
       locks.wanted.add(ESCALATION_LOCK);
-    const refusal = this.#isFresh ? await this.#keepDeclared(asked.protocol) : undefined;
-    const sent = refusal ?? (await this.#unit.call(command, args, asked, ALWAYS));
+    const kept = this.#isFresh && (await this.#keepDeclared(asked));
+    if (kept instanceof Failure) return kept;
+    const keepsListed = LISTINGS.includes(command.name) && OTHER_CALL.test(this.#run.code.source);
+    const sent = await (keepsListed ? this.#list(command, args, asked) : this.#unit.call(command, args, asked, ALWAYS));
     if (sent instanceof Failure) return sent;
     const reply = sent[0] as Received;
     const error = errorOf(reply);

@@ -21,6 +21,8 @@ import {
 const POSTPONED_MS = 2000;
 /** An expiry is postponed once it is this near. */
 const NEAR_MS = 1000;
+/** Those that are this near go along, so that a unit with many keys postpones only twice a second. */
+const ALONG_MS = 1500;
 /** `Clocks.elapsed` rounds down, and a group's clock may step ahead by a fraction of a millisecond. */
 const ROUNDING_MS = 2;
 const [NO_EXPIRY, MISSING] = [-1, -2];
@@ -204,9 +206,9 @@ export class Lifetimes {
     }
   }
 
-  /** Those of the keys whose expiry it could postpone, but has yet to ask for. */
+  /** Those of the keys whose expiry it has yet to ask for. */
   unknown(database: number, keys: readonly Uint8Array[]): Uint8Array[] {
-    return this.#mayPostpone ? keys.filter((key) => this.#find(database, key) === undefined) : [];
+    return keys.filter((key) => this.#find(database, key) === undefined);
   }
 
   /**
@@ -214,7 +216,7 @@ export class Lifetimes {
    * it is among the `unseen`.
    */
   async postponeNear(unseen?: ReadonlySet<Uint8Array>): Promise<boolean> {
-    const until = this.#clocks.elapsed() + NEAR_MS;
+    const until = this.#clocks.elapsed() + ALONG_MS;
     const alive = [...this.#byName.values()].filter(({ hasLapsed }) => hasLapsed !== true);
     const near = alive.filter(({ safeUntil }) => safeUntil <= until);
     this.#nearFrom = alive.reduce(
