@@ -463,11 +463,11 @@ it.each([
   ['EVAL_RO', "redis.call('KEYS', ARGV[1])"],
 ])('lets %s find each key that %s has listed', async (command, listing) => {
   const script = `local listed = ${listing} local found = 0
-    ${DAWDLE}
+    for i = 1, 100 do redis.call('DBSIZE') end
     for _, key in ipairs(listed) do found = found + redis.call('EXISTS', key) end
     return #listed - found`;
-  const keys = [KEY, FAR].flatMap((tag) => [1, 2, 3, 4].map((i) => `${tag}:brief:${i}`));
-  const writes = keys.map((key, i) => ['SET', key, 1, 'PX', 5 * 2 ** (i % 4)]);
+  const keys = [KEY, FAR].flatMap((tag) => [1, 2, 3, 4, 5, 6, 7].map((i) => `${tag}:brief:${i}`));
+  const writes = keys.map((key, i) => ['SET', key, 1, 'PX', 5 * 2 ** (i % 7)]);
   expect(await pipe(far, ...writes, [command, script, 2, KEY, FAR, '*:brief:*'])).toBe(0);
 });
 
