@@ -38,7 +38,7 @@ export class RespClient {
     return new RespClient(socket);
   }
 
-  private constructor(socket: Socket) {
+  constructor(socket: Socket) {
     this.#socket = socket;
     this.#parser = new Parser({
       returnReply: (reply: Reply) => this.#take()?.resolve(reply),

@@ -33,6 +33,9 @@ export interface ServerCommand {
   readonly ready?: RegExp | 'connect';
 }
 
+export const flagsOf = (options: object): string[] =>
+  Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`]);
+
 /** Redis or Valkey with persistence off. */
 export function redisCommand(peer: RedisPeer, options: readonly string[] = []): ServerCommand {
   const quiet = ['--save', '', '--appendonly', 'no', '--bind', '127.0.0.1', '--dir', '{dir}'];
@@ -76,8 +79,7 @@ export function etcdCommand(name: string, peers: Readonly<Record<string, string>
     'initial-cluster': cluster.join(','),
     'initial-cluster-token': `bench-${process.pid}`,
   };
-  const args = Object.entries(options).flatMap(([option, value]) => [`--${option}`, value]);
-  return { name, file: 'etcd', args, ready: /ready to serve client requests/ };
+  return { name, file: 'etcd', args: flagsOf(options), ready: /ready to serve client requests/ };
 }
 
 export async function startServer(command: ServerCommand): Promise<RunningServer> {
