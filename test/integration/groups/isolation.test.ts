@@ -471,6 +471,33 @@ it.each([
   expect(await pipe(far, ...writes, [command, script, 2, KEY, FAR, '*:brief:*'])).toBe(0);
 });
 
+/** Keys of two groups, one of which expires every `ms`. */
+function expiring(count: number, ms = 1) {
+  const keys = Array.from({ length: count }, (_, i) => `${i % 2 === 0 ? KEY : FAR}:brief:${i}`);
+  return { keys, writes: keys.map((key, i) => ['SET', key, 1, 'PX', 5 + i * ms]) };
+}
+
+it.each([
+  "#a - redis.call('DEL', 'none', unpack(a))",
+  "#a + #b - redis.call('UNLINK', 'none', unpack(b)) - redis.call('DEL', 'none', unpack(a))",
+])('counts each listed key in %s', async (difference) => {
+  const script = `local a, b = redis.call('KEYS', '*:brief:*[0-4]'), redis.call('KEYS', '*:brief:*[5-9]') return ${difference}`;
+  expect(await pipe(far, ...expiring(400).writes, ['EVAL', script, 0])).toBe(0);
+});
+
+it('lets a script find the key that RANDOMKEY has named', async () => {
+  const script = `local key = redis.call('RANDOMKEY') for i = 1, 100 do redis.call('DBSIZE') end
+    return key and redis.call('EXISTS', key) or 1`;
+  expect(await pipe(far, ['FLUSHALL'], ...expiring(60).writes, ['EVAL', script, 0])).toBe(1);
+});
+
+it('runs a transaction whose keys go on expiring', async () => {
+  const { keys, writes } = expiring(2000, 3);
+  const commands = transaction(['EXISTS', ...keys], ['DEL', ...keys]);
+  const [found, deleted] = (await pipe(far, ...writes, ...commands)) as number[];
+  expect([typeof found, deleted]).toEqual(['number', found]);
+});
+
 it('leaves the expiry that a key had, or that a step has given it', async () => {
   const script = `redis.call('PEXPIRE', KEYS[1], 1900) local at = redis.call('PEXPIRETIME', KEYS[1])
     redis.call('INCR', KEYS[1]) redis.call('SET', KEYS[2], 1, 'PX', 50) redis.call('PERSIST', KEYS[2]) return at`;

@@ -38,8 +38,8 @@ export type SplitParts = Environment & ForwardingParts & StatsParts & ClusterPar
 /** Each page of a SCAN costs a round trip, so its default of 10 keys is raised. */
 const SCAN_COUNT: readonly Buffer[] = [Buffer.from('count'), Buffer.from('1000')];
 
-const LISTINGS: readonly string[] = ['keys', 'scan'];
-/** A script without this in its source only lists and deletes keys, so it cannot mind if one expires first. */
+const LISTINGS: readonly string[] = ['keys', 'scan', 'randomkey'];
+/** A script without this in its source only lists and deletes keys, and scanned-keys.ts counts one that expires first. */
 const OTHER_CALL = /call(?!\s*\(\s*["'](?:keys|scan|del|unlink)["'])/i;
 
 /** Whether a command may have written in spite of this error. */
@@ -164,14 +164,15 @@ export class SplitScript {
     );
   }
 
-  /** Keeps the keys that KEYS or SCAN lists. One may have expired just before that, so it lists them again. */
+  /** Keeps the keys that the command names. One may have expired just before that, so the command is repeated then. */
   async #list(command: Command, args: readonly Uint8Array[], dialect: Dialect): Promise<Received[] | Failure> {
     for (;;) {
       const sent = await this.#unit.call(command, args, dialect);
       if (sent instanceof Failure || errorOf(sent[0] as Received) !== undefined) return sent;
-      const reply = (await decoded(this.#server.slices, sent[0] as Received)) as unknown[];
-      const kept = await this.#unit.keep((command.name === 'scan' ? reply[1] : reply) as Uint8Array[], dialect);
-      if (kept !== true) return kept || sent;
+      const reply = await decoded(this.#server.slices, sent[0] as Received);
+      const keys = [(command.name === 'scan' ? (reply as unknown[])[1] : reply) ?? []].flat() as Uint8Array[];
+      const kept = await this.#unit.keep(keys, dialect);
+      if (kept !== false) return kept === true ? sent : kept;
     }
   }
 

@@ -72,6 +72,11 @@ function* maySplitScript(
   return (yield* locksOfRequest(database, command, args)).size !== 1;
 }
 
+function keysBeforeSelect(commands: readonly QueuedCommand[]): Uint8Array[] {
+  const end = commands.findIndex(({ command }) => command.name === 'select');
+  return commands.slice(0, end < 0 ? undefined : end).flatMap(({ command, args }) => keysOf(command, args));
+}
+
 export class SplitTransaction<Parts extends TransactionParts> {
   readonly #context: CommandContext<Parts>;
   readonly #handlers: Handlers<Parts>;
@@ -83,6 +88,8 @@ export class SplitTransaction<Parts extends TransactionParts> {
   #reply: Buffer[] = [];
   #mayHaveWritten = false;
   #hasUsedWatches = false;
+  /** Set after the first attempt of a transaction that may postpone expiries. */
+  #keepsFirst = false;
 
   constructor(
     context: CommandContext<Parts>,
@@ -190,6 +197,10 @@ export class SplitTransaction<Parts extends TransactionParts> {
   *#attempt(): Work<Answer> {
     const commands = this.#commands;
     this.#mayHaveWritten = false;
+    // If keys keep expiring, each attempt could lose one between its first step on it and the postponement.
+    const kept = this.#keepsFirst && (yield* settled(this.#unit.keep(keysBeforeSelect(commands), this.#dialect)));
+    if (kept instanceof Failure) return kept;
+    this.#keepsFirst = commands.some(({ command }) => mayWrite(command));
     const stop = this.#watcher && (yield* settled(this.#checkWatches(this.#watcher)));
     if (stop !== undefined) return stop;
     this.#reply = [Buffer.from(`*${commands.length}\r\n`)];

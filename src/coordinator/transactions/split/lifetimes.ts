@@ -55,6 +55,8 @@ interface Lifetime {
   readonly expiresAt?: number;
   /** It has expired although the unit has seen it. */
   readonly hasLapsed?: boolean;
+  /** It was missing when the unit first asked. */
+  readonly isMissing?: boolean;
 }
 
 export interface Clocks {
@@ -158,7 +160,8 @@ export class Lifetimes {
       for (const [i, key] of unknown.entries()) {
         const leftMs = integerOf(replies[i] as Received) ?? MISSING;
         // PTTL counts the present millisecond as a whole one.
-        this.#note({ key, channel, dialect, safeUntil: leftMs < 0 ? Number.POSITIVE_INFINITY : sentAt + leftMs - 1 });
+        const safeUntil = leftMs < 0 ? Number.POSITIVE_INFINITY : sentAt + leftMs - 1;
+        this.#note({ key, channel, dialect, safeUntil, isMissing: leftMs === MISSING });
       }
       return replies.at(-1) as Received;
     };
@@ -209,6 +212,14 @@ export class Lifetimes {
   /** Those of the keys whose expiry it has yet to ask for. */
   unknown(database: number, keys: readonly Uint8Array[]): Uint8Array[] {
     return keys.filter((key) => this.#find(database, key) === undefined);
+  }
+
+  /** Whether none of these keys, which it has just asked for, was missing or has expired before it could be kept. */
+  wereFound(database: number, keys: readonly Uint8Array[]): boolean {
+    return keys.every((key) => {
+      const lifetime = this.#find(database, key);
+      return lifetime !== undefined && lifetime.isMissing !== true;
+    });
   }
 
   /**

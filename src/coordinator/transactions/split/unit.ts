@@ -136,11 +136,11 @@ export class SplitUnit {
 
   /**
    * Keeps keys from expiring that the unit may use later. Of two with the same expiry, it could otherwise find one, and then
-   * miss the other. Resolves to whether any of them was new to it, or to the error that ends this attempt.
+   * miss the other. Resolves to whether all that it has asked for exist, or to the error that ends this attempt.
    */
   async keep(keys: readonly Uint8Array[], dialect: Dialect): Promise<boolean | Failure> {
     const unseen = this.#lifetimes.unknown(dialect.database, keys);
-    if (unseen.length === 0) return false;
+    if (unseen.length === 0) return true;
     const lockOf = (key: Uint8Array): LockId => lockOfKey(dialect.database, key);
     const place: Place = (channelOf) =>
       Array.from(
@@ -156,7 +156,7 @@ export class SplitUnit {
     try {
       await this.#send(unseen.map(lockOf), place, dialect, false);
       if (this.#lifetimes.hasNear) await this.#postponeNear(new Set(unseen));
-      return true;
+      return this.#lifetimes.wereFound(dialect.database, unseen);
     } catch (error) {
       return asFailure(error);
     }

@@ -1,6 +1,6 @@
 /**
- * Lets a split script delete the keys of a SCAN or KEYS one by one without a round trip for each. As in an atomic script,
- * such a key still exists, so its DEL is answered at once. The deletions leave together before the script's next other call.
+ * Lets a split script delete the keys of a SCAN or KEYS without a round trip for each call. As in an atomic script,
+ * such a key still exists, so it counts at once. The deletions leave together before the script's next other call.
  */
 import type { Command } from '../../../../config/commands/table.js';
 import type { SplitCall } from '../task.js';
@@ -9,11 +9,15 @@ import type { SplitCall } from '../task.js';
 const BATCH_KEYS = 1000;
 const DOLLAR = 0x24;
 
+const isDeletion = (name: string): boolean => name === 'del' || name === 'unlink';
+
 export class ScannedKeys {
   readonly #send: (call: SplitCall) => void;
-  /** The reply of the script's last call, if that has listed keys. It is parsed at the first deletion. */
-  #listing: { readonly reply: Buffer; readonly hasCursor: boolean; readonly database: number } | undefined;
-  #keys: Set<string> | undefined;
+  /** The replies of the listings since the script's last other call. They are parsed at the next deletion. */
+  #listings: { readonly reply: Buffer; readonly hasCursor: boolean }[] = [];
+  /** Their keys that are not deleted yet, and their database. */
+  readonly #keys = new Set<string>();
+  #database = 0;
   #deletion: (SplitCall & { readonly args: string[] }) | undefined;
 
   constructor(send: (call: SplitCall) => void) {
@@ -22,22 +26,30 @@ export class ScannedKeys {
 
   /** Call with the reply of each call that has been sent. */
   noteReply({ name }: Command, { database }: SplitCall, reply: Buffer): void {
-    this.#listing = name === 'scan' || name === 'keys' ? { reply, hasCursor: name === 'scan', database } : undefined;
-    this.#keys = undefined;
+    const isListing = name === 'scan' || name === 'keys';
+    if (isListing ? database !== this.#database : !isDeletion(name)) this.#forget();
+    if (!isListing) return;
+    this.#database = database;
+    this.#listings.push({ reply, hasCursor: name === 'scan' });
   }
 
-  /** Returns true if the call is a deletion that will be sent later, and whose reply is 1. */
-  defer({ name }: Command, call: SplitCall): boolean {
-    const listing = this.#listing;
-    if ((name !== 'del' && name !== 'unlink') || call.args.length !== 1 || listing?.database !== call.database)
+  #forget(): void {
+    this.#listings = [];
+    this.#keys.clear();
+  }
+
+  /** Takes the listed keys out of a deletion, to send them later. Returns its other arguments. */
+  defer({ name }: Command, call: SplitCall): readonly string[] {
+    if (!isDeletion(name) || call.database !== this.#database) return call.args;
+    for (const { reply, hasCursor } of this.#listings.splice(0))
+      for (const key of stringsIn(reply).slice(Number(hasCursor))) this.#keys.add(key);
+    return call.args.filter((key) => {
+      if (!this.#keys.delete(key)) return true;
+      if (this.#deletion?.command !== call.command || this.#deletion.args.length === BATCH_KEYS) this.flush();
+      this.#deletion ??= { ...call, args: [], isAnswered: true };
+      this.#deletion.args.push(key);
       return false;
-    this.#keys ??= new Set(stringsIn(listing.reply).slice(Number(listing.hasCursor)));
-    const key = call.args[0] as string;
-    if (!this.#keys.delete(key)) return false;
-    if (this.#deletion?.command !== call.command || this.#deletion.args.length === BATCH_KEYS) this.flush();
-    this.#deletion ??= { ...call, args: [], isAnswered: true };
-    this.#deletion.args.push(key);
-    return true;
+    });
   }
 
   flush(): void {
@@ -48,8 +60,7 @@ export class ScannedKeys {
 
   /** Call when the script has ended, however it has. */
   end(): void {
-    this.#listing = undefined;
-    this.#keys = undefined;
+    this.#forget();
     this.flush();
   }
 }

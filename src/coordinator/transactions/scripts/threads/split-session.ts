@@ -13,7 +13,12 @@ import { CopiedKeys } from './copied-keys.js';
 import type { Question } from './messages.js';
 import { ScannedKeys } from './scanned-keys.js';
 
-const ONE: Reply = { bytes: Buffer.from(':1\r\n'), start: 0, end: 4 };
+function countReply(count: number): Reply {
+  const bytes = Buffer.from(`:${count}\r\n`);
+  return { bytes, start: 0, end: bytes.length };
+}
+
+const ONE = countReply(1);
 
 export class SplitSession extends Session {
   /** Returns undefined if the script must end. */
@@ -54,8 +59,14 @@ export class SplitSession extends Session {
     const call = { command: command.id, args: words.slice(first).map(String), database, protocol };
     const writes = command.flags.has('write');
     let reply = this.#copied.run(command, call);
-    if (this.#scanned.defer(command, call)) return ONE;
+    const others = this.#scanned.defer(command, call);
+    const listed = call.args.length - others.length;
+    if (listed !== 0 && others.length === 0) return listed === 1 ? ONE : countReply(listed);
     this.#scanned.flush();
+    if (listed !== 0) {
+      const rest = this.#send({ ...call, args: [...others] });
+      return hasFailed(rest) ? rest : countReply(listed + Number(rest.bytes.toString('latin1', 1)));
+    }
     if (reply === undefined || (writes && !this.#hasWritten)) {
       reply = this.#send(call);
       if (writes && hasFailed(reply)) this.#copied.drop();
