@@ -9,7 +9,7 @@
  *
  * The first three cost the same for keys of any size.
  */
-import { randomBytes } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
@@ -203,7 +203,7 @@ class Run {
   async #standIns(keys: readonly Uint8Array[]): Promise<Copy[]> {
     const expiries = await readExpiries(this.#server.slices, this.#ask, keys);
     // No command writes this value, so a key that still has it is unchanged.
-    const value = randomBytes(16);
+    const value = Buffer.from(randomUUID());
     return keys.map((key, i) => copyOf(key, expiries[i] === -2 ? null : [value, 0, 0, 0, []], Number(expiries[i])));
   }
 }

@@ -11,7 +11,7 @@ import { Session } from '../session/session.js';
 import type { Ask } from './copies.js';
 
 const MEMORY_BYTES = 1024 ** 3;
-/** Memory cannot shrink, so a shard that has grown beyond this is dropped. */
+/** Memory cannot shrink, so a shard that has grown by more than this is dropped. */
 const KEPT_BYTES = 32 * 1024 ** 2;
 
 export interface Workspace {
@@ -21,7 +21,8 @@ export interface Workspace {
 
 const toArgument = (word: Word): Argument => (ArrayBuffer.isView(word) ? argumentOf(word) : String(word));
 
-let spare: Engine | undefined;
+/** `bytes` is the size that the shard's memory has begun with. */
+let spare: { readonly engine: Engine; readonly bytes: number } | undefined;
 let previous: Promise<unknown> = Promise.resolve();
 
 /** `use` gets an empty shard, whose time stands at `nowMs`. It must not wait for other nodes. */
@@ -32,7 +33,8 @@ export function withWorkspace<T>(slices: Slices, nowMs: number, use: (workspace:
 }
 
 async function borrow<T>(slices: Slices, nowMs: number, use: (workspace: Workspace) => Promise<T>): Promise<T> {
-  const engine = spare ?? privateShard(compileEngine(), MEMORY_BYTES / PAGE, MEMORY_BYTES);
+  const engine = spare?.engine ?? privateShard(compileEngine(), MEMORY_BYTES / PAGE, MEMORY_BYTES);
+  const firstBytes = spare?.bytes ?? engine.bytes.length;
   spare = undefined;
   const session = new Session(
     [engine],
@@ -61,8 +63,8 @@ async function borrow<T>(slices: Slices, nowMs: number, use: (workspace: Workspa
     ask: async (requests) => slices.run(runEach(requests)),
     run: async (request, protocol) => slices.run(run(request, protocol)),
   });
-  if (engine.bytes.length > KEPT_BYTES) return result;
+  if (engine.bytes.length > firstBytes + KEPT_BYTES) return result;
   await slices.run(empty());
-  spare = engine;
+  spare = { engine, bytes: firstBytes };
   return result;
 }
