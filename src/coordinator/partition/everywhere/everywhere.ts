@@ -101,7 +101,9 @@ export class Everywhere {
 
   ownersOf(bins: Iterable<number>): GroupId[] {
     const { claims } = this.map;
-    return [...new Set(Array.from(bins, (bin) => (claims[bin] as Claim).owner))];
+    const owners = new Set<GroupId>();
+    for (const bin of bins) owners.add((claims[bin] as Claim).owner);
+    return [...owners];
   }
 
   /** Asks the owners of some bins, all at once. */

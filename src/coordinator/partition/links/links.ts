@@ -190,7 +190,7 @@ export class Links {
   }
 
   async #tryNodes<T>(id: GroupId, call: (node: GroupNode) => Promise<T>): Promise<T> {
-    let last: Error = new Unreachable(`no node of group ${id} is known`);
+    let last: Error | undefined;
     for (const node of this.nodesOf(id)) {
       try {
         if (this.hangs(node)) throw new Unreachable(`${hostPortText(this.addressOf(node))}: no answer`);
@@ -200,7 +200,7 @@ export class Links {
         last = error as Error;
       }
     }
-    throw last;
+    throw last ?? new Unreachable(`no node of group ${id} is known`);
   }
 
   callNode(node: GroupNode, words: readonly Word[], options: LinkOptions): Promise<Reply> {

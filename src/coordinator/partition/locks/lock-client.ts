@@ -11,7 +11,7 @@
 import { assert, debugAssert } from '../../../base/assert.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { GroupId } from '../protocol/map.js';
-import { ESCALATION_LOCK, type LockId } from './lock-id.js';
+import { ESCALATION_LOCK, type LockId, LockSet } from './lock-id.js';
 import { IDLE_PERIODS, type LockCall, type LockReply, type SetTimer } from './lock-protocol.js';
 
 /** How long a unit with locks first waits for further ones. It doubles with each attempt, up to a period. */
@@ -58,20 +58,23 @@ interface Open<Channel> {
   readonly channel: Channel;
   /** When its last request was sent. The leader has heard from this unit no earlier than that. */
   sentAt: number;
-  hasLocks: boolean;
+  /** Undefined until it has any. */
+  locks: LockSet | undefined;
   /** Its keys were used before another lock was granted, and nothing has shown since that it still has its locks. */
   isInDoubt: boolean;
 }
 
 type Missing = readonly (readonly [GroupId, readonly LockId[]])[];
 
+const none = (): LockId[] => [];
+
 export class LockClient<Channel extends LockChannel> {
   readonly #ports: LockClientPorts<Channel>;
   readonly #isShared: boolean;
   /** The locks that the unit takes before its first step. It grows with what each attempt turns out to need. */
-  readonly wanted = new Set<LockId>();
+  readonly wanted: LockSet = new LockSet();
   readonly #open = new Map<GroupId, Open<Channel>>();
-  readonly #held = new Map<LockId, Open<Channel>>();
+  readonly #held = new LockSet();
   /** A step may have written. The unit must now keep its locks to its end, and can only wait for further ones. */
   hasEffects = false;
   /** It has needed a further lock since then. */
@@ -108,8 +111,9 @@ export class LockClient<Channel extends LockChannel> {
       debugAssert(!(writes && this.#isShared) || locks.length === 0, 'no slot is written under a shared lock');
       this.hasEffects ||= writes;
       this.#steps++;
+      const all = [...this.#open.values()];
       return send((lock) => {
-        const open = this.#held.get(lock);
+        const open = all.find(({ locks }) => locks?.has(lock));
         assert(open !== undefined, 'a slot is locked before a step uses it');
         open.sentAt = this.#ports.now();
         open.isInDoubt = false;
@@ -167,13 +171,13 @@ export class LockClient<Channel extends LockChannel> {
 
   get #mayHaveExpired(): boolean {
     const since = this.#ports.now() - (IDLE_PERIODS - 1) * this.#ports.periodMs;
-    for (const { channel, sentAt, hasLocks } of this.#open.values())
-      if (hasLocks && (channel.isClosed || sentAt < since)) return true;
+    for (const { channel, sentAt, locks } of this.#open.values())
+      if (locks !== undefined && (channel.isClosed || sentAt < since)) return true;
     return false;
   }
 
   async #confirm(all: readonly Open<Channel>[]): Promise<void> {
-    const holding = all.filter(({ hasLocks }) => hasLocks);
+    const holding = all.filter(({ locks }) => locks !== undefined);
     const outcomes = await Promise.all(holding.map((open) => this.#call(open, [], 0)));
     if (outcomes.some((outcome) => outcome !== 'granted')) throw this.interrupt(LOST);
     for (const open of holding) open.isInDoubt = false;
@@ -194,14 +198,14 @@ export class LockClient<Channel extends LockChannel> {
   readonly #renew = (): void => {
     this.#stopRenewing = this.#ports.setTimer(this.#ports.periodMs, this.#renew);
     if ((!this.#isInStep || this.#hasAdvanced) && !this.#mayHaveExpired)
-      for (const open of this.#open.values()) if (open.hasLocks) void this.#call(open, [], 0);
+      for (const open of this.#open.values()) if (open.locks !== undefined) void this.#call(open, [], 0);
     this.#hasAdvanced = false;
   };
 
   async #acquire(locks: readonly LockId[]): Promise<void> {
     for (const lock of locks) this.wanted.add(lock);
-    debugAssert(this.#held.size <= this.wanted.size, 'a lock that is held stays wanted');
-    if (this.wanted.size === this.#held.size) return;
+    debugAssert(this.#held.list.length <= this.wanted.list.length, 'a lock that is held stays wanted');
+    if (this.wanted.list.length === this.#held.list.length) return;
     this.#beganAt ??= this.#ports.now();
     if (this.#steps !== 0) this.doubt();
     const outcome = await (this.hasEffects ? this.#acquireLate() : this.#acquireEarly());
@@ -251,10 +255,8 @@ export class LockClient<Channel extends LockChannel> {
   #missing(): Missing {
     const { ownerOf } = this.#ports;
     const byGroup = new Map<GroupId, LockId[]>();
-    for (const lock of this.wanted) {
-      if (!this.#held.has(lock) && byGroup.get(ownerOf(lock))?.push(lock) === undefined)
-        byGroup.set(ownerOf(lock), [lock]);
-    }
+    for (const lock of this.wanted.list)
+      if (!this.#held.has(lock)) byGroup.getOrInsertComputed(ownerOf(lock), none).push(lock);
     const rank = (group: GroupId): string => (group === ownerOf(ESCALATION_LOCK) ? '' : group);
     return [...byGroup].sort(([a], [b]) => (rank(a) < rank(b) ? -1 : 1));
   }
@@ -272,7 +274,7 @@ export class LockClient<Channel extends LockChannel> {
     // Slots may move during each wait.
     for (let [next] = this.#missing(); next !== undefined; [next] = this.#missing()) {
       const [group, locks] = next;
-      const waitMs = Math.min(this.#held.size === 0 ? timeoutMs : patienceMs, this.waitLimitMs);
+      const waitMs = Math.min(this.#held.list.length === 0 ? timeoutMs : patienceMs, this.waitLimitMs);
       const outcome = await this.#take(group, locks, waitMs);
       if (outcome !== 'granted' && outcome !== 'skipped') return outcome;
       this.#hasAdvanced = true;
@@ -283,15 +285,15 @@ export class LockClient<Channel extends LockChannel> {
   /** - skipped: the unit goes on without these locks, and no longer wants them. */
   async #take(group: GroupId, locks: readonly LockId[], waitMs: number): Promise<LockOutcome | 'skipped'> {
     const { open: connect, setTimer, periodMs, timeoutMs } = this.#ports;
-    const open = this.#open.get(group) ?? { channel: connect(group), sentAt: 0, hasLocks: false, isInDoubt: false };
+    const open = this.#open.get(group) ?? { channel: connect(group), sentAt: 0, locks: undefined, isInDoubt: false };
     this.#open.set(group, open);
     this.#stopRenewing ??= setTimer(periodMs, this.#renew);
     const outcome = await this.#call(open, locks, waitMs);
     if (outcome === 'granted') {
-      for (const lock of locks) this.#held.set(lock, open);
-      open.hasLocks = true;
+      open.locks ??= new LockSet();
+      for (const set of [open.locks, this.#held]) for (const lock of locks) set.add(lock);
     }
-    if (outcome === 'granted' || outcome === 'busy' || open.hasLocks) return outcome;
+    if (outcome === 'granted' || outcome === 'busy' || open.locks !== undefined) return outcome;
     // The next attempt needs a channel to another node.
     open.channel.end();
     this.#open.delete(group);

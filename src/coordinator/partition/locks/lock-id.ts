@@ -18,6 +18,37 @@ export function lockOfSlot(database: number, slot: number): LockId {
   return database === 0 ? slot : DATABASE_LOCKS + database - 1;
 }
 
+/** A set of locks. A `Set` would take milliseconds for those of all slots. */
+export class LockSet {
+  readonly #bits = new Uint8Array(Math.ceil(LOCKS / 8));
+  #list: LockId[] = [];
+
+  /** In the order of their addition. */
+  get list(): readonly LockId[] {
+    return this.#list;
+  }
+
+  has(lock: LockId): boolean {
+    return ((this.#bits[lock >> 3] as number) & (1 << (lock & 7))) !== 0;
+  }
+
+  add(lock: LockId): void {
+    if (this.has(lock)) return;
+    (this.#bits[lock >> 3] as number) |= 1 << (lock & 7);
+    this.#list.push(lock);
+  }
+
+  delete(lock: LockId): void {
+    (this.#bits[lock >> 3] as number) &= ~(1 << (lock & 7));
+    this.#list = this.#list.filter((other) => other !== lock);
+  }
+
+  clear(): void {
+    this.#bits.fill(0);
+    this.#list = [];
+  }
+}
+
 const FIRST_LOCKS = new Map<number, readonly LockId[]>();
 
 /** The locks of all keys of a database, or of every database. A long list is the same array each time. */

@@ -2,6 +2,7 @@
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import { latin1 } from '../../../config/commands/ascii.js';
 import { LOCKS } from '../../../engine/layout/routes.js';
+import { writeUint16 } from '../../../rings/messages/numbers.js';
 import { parseCount } from '../protocol/parse.js';
 import type { LockId } from './lock-id.js';
 
@@ -44,7 +45,7 @@ export function lockPeriodMs(tickMs: number): number {
  */
 export function encodeCall({ node, isShared, hasWritten, ageMs, waitMs, locks }: LockCall): Word[] {
   const bytes = Buffer.allocUnsafe(2 * locks.length);
-  for (const [i, lock] of locks.entries()) bytes.writeUInt16LE(lock, 2 * i);
+  for (let i = 0; i < locks.length; i++) writeUint16(bytes, 2 * i, locks[i] as LockId);
   return [node, Number(isShared), 2 * Math.floor(ageMs) + Number(hasWritten), waitMs, bytes];
 }
 

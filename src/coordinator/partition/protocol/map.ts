@@ -81,8 +81,10 @@ export function databaseOfBin(bin: number): number {
   return Math.max(0, bin - SLOT_BINS + 1);
 }
 
-export function binsOfDatabase(database: number): number[] {
-  return database === 0 ? Array.from({ length: SLOT_BINS }, (_, bin) => bin) : [binOf(database, 0)];
+const BINS_OF_SLOTS: readonly number[] = Array.from({ length: SLOT_BINS }, (_, bin) => bin);
+
+export function binsOfDatabase(database: number): readonly number[] {
+  return database === 0 ? BINS_OF_SLOTS : [binOf(database, 0)];
 }
 
 export function newGroup(id: GroupId): Group {
