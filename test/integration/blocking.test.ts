@@ -81,6 +81,13 @@ describe.each([{ dispatch: 'ring' }, { appendonly: 'yes' }] as Record<string, st
     expect((await entries()) - before).toBeLessThan(100);
   });
 
+  it.each([70_000, 200_000])('hands a waiter an element of %d bytes before the next request', async (bytes) => {
+    const [element, served] = ['0123456789'.repeat(bytes / 10), await waiter('BLPOP a 0')];
+    admin.send(Buffer.concat([request('RPUSH', 'a', element, 'next'), request('LPOP', 'a')]));
+    expect(String(await admin.replies(2))).toBe('2,next');
+    expect(await served()).toEqual(['a', element]);
+  });
+
   it('takes from the first key that has a value', async () => {
     for (const line of ['RPUSH a 1 2 3', 'SET x text']) await run(line);
     expect(await run('BLMPOP 0 4 d d a x RIGHT COUNT 2')).toEqual(['a', ['3', '2']]);

@@ -2,7 +2,7 @@
 
 import { ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from '../../engine/layout/chunk.js';
-import { isWhole } from '../../rings/messages/frames.js';
+import { FrameArguments, isWhole, readFrame } from '../../rings/messages/frames.js';
 import { copyBytes } from '../../shards/wasm/copy.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import { addLitterIfLimited } from '../../shards/wasm/litter.js';
@@ -78,4 +78,18 @@ const SHORT_MAX = 8192;
 /** Whether the frame is copied to the log in one step. A later request may overtake a larger one. */
 export function isShortFrame({ bytes, unsigned }: Engine, frame: number): boolean {
   return (unsigned[(frame + FRAME_SIZE) >> 2] as number) <= SHORT_MAX && isWhole(bytes, frame);
+}
+
+/** The most that `readAtOnce` copies. */
+const [AT_ONCE_BYTES, AT_ONCE_ARGUMENTS] = [128 * 1024, 1024];
+
+/** The frame's arguments. Undefined if copying them needs steps. */
+export function readAtOnce(engine: Engine, frame: number): readonly Uint8Array[] | undefined {
+  const bytes = engine.bytesOfFrame(frame);
+  if (isShortFrame(engine, frame)) return readFrame(bytes, frame).args;
+  const cursor = new FrameArguments(bytes, frame);
+  if (cursor.left > AT_ONCE_ARGUMENTS) return undefined;
+  let size = 0;
+  for (; cursor.left !== 0; cursor.skip()) size += engine.wordAt(cursor.at) & ARG_LENGTH;
+  return size <= AT_ONCE_BYTES ? readFrame(bytes, frame).args : undefined;
 }

@@ -15,11 +15,10 @@ import type { Environment } from '../../acceptor/environment.js';
 import { NO_MEMORY } from '../../acceptor/internal/internal-requests.js';
 import { type CrossShardCommand, partsOf } from '../../acceptor/internal/locking/cross-shard-command.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import { isShortFrame } from '../../acceptor/replication/frame-copy.js';
+import { isShortFrame, readAtOnce } from '../../acceptor/replication/frame-copy.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { FRAME_SIZE } from '../../engine/layout/batch.js';
 import { EMPTY_DATABASE, HASHES_PER_STEP } from '../../engine/layout/wait.js';
-import { readFrame } from '../../rings/messages/frames.js';
 import { Failure } from '../../rings/messages/value.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import type { ClusterParts } from '../topology/parts.js';
@@ -144,7 +143,7 @@ export class Attempts {
     if (log === undefined) return RETRY;
     call.wasLogged = true;
     let shard = frames.length === 1 ? frames[0]?.shard : undefined;
-    let args = isShortFrame(acceptor.engine, frame) ? readFrame(acceptor.engine.bytes, frame).args : undefined;
+    let args = readAtOnce(acceptor.engine, frame);
     if (call.readsGroup) call.group ??= groupIn(args ?? []);
     else if (args !== undefined) call.count = countOf(call, args);
     if (shard === undefined && args !== undefined && place !== undefined && call.keyCount > 1) {
