@@ -1,5 +1,6 @@
 /** The JSON form of collections. A shard's reply is converted a few elements at a time. */
 
+import { isUtf8 } from 'node:buffer';
 import { type Reply, ReplyParser } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { InternalResult } from '../../acceptor/internal/internal-result.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
@@ -10,8 +11,8 @@ import { type Encoding, JsonText } from './reply-text.js';
 import { isText } from './walk.js';
 
 /** Bytes parsed between yields. */
-const CHUNK = 2048;
-const STRINGS_AT_ONCE = 8;
+const CHUNK = 4096;
+const STRINGS_AT_ONCE = 32;
 
 interface Elements {
   readonly text: JsonText;
@@ -35,7 +36,7 @@ export function* elementsJson(
   for (const element of elementsOf(result, name === 'hash' || name === 'zset')) {
     if (element === undefined) yield;
     else if (count === limit) next = name === 'stream' ? String((element as Reply[])[0]) : '';
-    else if (encoding === 'utf8' && !(yield* isAllText(element))) {
+    else if (encoding === 'utf8' && !isShortText(element) && !(yield* isAllText(element))) {
       throw new Problem(406, 'the value has bytes that are not UTF-8: use ?encoding=base64');
     } else {
       if (count++ !== 0) text.add(',');
@@ -66,7 +67,7 @@ export function* writeElement(text: JsonText, type: string, element: Reply, enco
   const [first, second] = element as [Buffer, Reply];
   if (type === 'zset') {
     text.add('{"member":');
-    yield* text.reply(first, encoding);
+    if (!text.tryAdd(first, encoding)) yield* text.reply(first, encoding);
     text.add(`,"score":${String(second).replace(/^(-?)inf.*/i, '"$1Infinity"')}}`);
   } else {
     text.add(`{"id":"${first}","fields":{`);
@@ -78,10 +79,18 @@ export function* writeElement(text: JsonText, type: string, element: Reply, enco
 function* writeFields(text: JsonText, strings: readonly Reply[], encoding: Encoding): Steps<void> {
   for (let i = 0; i < strings.length; i++) {
     if (i !== 0) text.add(i % 2 === 0 ? ',' : ':');
-    yield* text.reply(strings[i] as Reply, encoding);
-    if (i % STRINGS_AT_ONCE === STRINGS_AT_ONCE - 1) yield;
+    if (!text.tryAdd(strings[i] as Reply, encoding)) yield* text.reply(strings[i] as Reply, encoding);
+    if (text.endsStep()) yield;
   }
 }
+
+/** Whether it is a short string of valid UTF-8, or a pair of those. That needs no steps. */
+function isShortText(reply: Reply): boolean {
+  if (Array.isArray(reply)) return reply.length === 2 && reply.every(isShortString);
+  return isShortString(reply);
+}
+
+const isShortString = (reply: Reply): boolean => Buffer.isBuffer(reply) && reply.length <= CHUNK && isUtf8(reply);
 
 /** Whether all strings in a reply are valid UTF-8. */
 export function* isAllText(reply: Reply): Steps<boolean> {
@@ -89,7 +98,7 @@ export function* isAllText(reply: Reply): Steps<boolean> {
   if (!(Array.isArray(reply) || reply instanceof Set || reply instanceof Map)) return true;
   let checked = 0;
   for (const item of reply) {
-    if (!(yield* isAllText(item))) return false;
+    if (!isShortText(item) && !(yield* isAllText(item))) return false;
     if (++checked % STRINGS_AT_ONCE === 0) yield;
   }
   return true;

@@ -1,5 +1,5 @@
 /** A hash table of object members by name. Compares source bytes, since a string per name would burden the GC. */
-import { randomBytes } from 'node:crypto';
+import { randomInt } from 'node:crypto';
 import { IntList } from './int-list.js';
 
 const BACKSLASH = 0x5c;
@@ -12,7 +12,7 @@ export class Names {
   /** Open addressing by (object, name). Holds the member index plus one; 0 is empty. */
   readonly #slots: Int32Array;
   /** Random, against hash flooding. */
-  readonly #seed = randomBytes(4).readInt32LE();
+  readonly #seed = randomInt(-(2 ** 31), 2 ** 31);
   readonly #objects = new IntList();
   readonly #starts = new IntList();
   readonly #ends = new IntList();

@@ -11,17 +11,22 @@ export type ReplyEncoding = Encoding | 'escapes';
 
 /** Output chunk size, and bytes of a long value encoded between yields. A multiple of three, for base64. */
 const CHUNK = 12 * 1024;
+/** Each piece of text counts as this many characters more. */
+const WORK_OF_CALL = 64;
 
 export class JsonText {
   /** The HTTP status of the response that has this text as its body. */
   status = 200;
   readonly #parts: Buffer[] = [];
   #text = '';
+  /** Since the last step's end, in characters. */
+  #work = 0;
   /** Total length of the flushed chunks. */
   bytes = 0;
 
   add(text: string): void {
     this.#text += text;
+    this.#work += text.length + WORK_OF_CALL;
     if (this.#text.length >= CHUNK) this.#flush();
   }
 
@@ -32,6 +37,7 @@ export class JsonText {
       return;
     }
     this.#flush();
+    this.#work += WORK_OF_CALL;
     this.bytes += bytes.length;
     this.#parts.push(bytes);
   }
@@ -48,25 +54,45 @@ export class JsonText {
     return this.#parts;
   }
 
-  *reply(reply: Reply, encoding: ReplyEncoding): Steps<void> {
-    if (Buffer.isBuffer(reply)) yield* this.#string(reply, encoding);
-    else if (Array.isArray(reply)) yield* this.list(reply, (item) => this.reply(item, encoding));
-    else if (reply instanceof Set) yield* this.list(reply, (item) => this.reply(item, encoding));
-    else if (reply instanceof Map) yield* this.#map(reply, encoding);
-    else if (reply instanceof ReplyError) this.error(reply);
-    else if (typeof reply === 'bigint') this.add(`"${reply}"`);
-    else if (typeof reply === 'number' && !Number.isFinite(reply)) this.add(`"${reply}"`);
-    else if (typeof reply === 'string' && reply.length > CHUNK) yield* this.long(Buffer.from(reply), 'utf8');
-    else this.add(JSON.stringify(reply));
+  /** Whether a step's worth of text has been added since this last returned true. A loop then yields. */
+  endsStep(): boolean {
+    const isDue = this.#work >= CHUNK;
+    if (isDue) this.#work = 0;
+    return isDue;
   }
 
-  *list<T>(items: Iterable<T>, write: (item: T) => Steps<void>): Steps<void> {
+  /** Adds a string or scalar, which a generator would cost several times as much. Returns false for one that needs steps. */
+  tryAdd(reply: Reply, encoding: ReplyEncoding): boolean {
+    if (Buffer.isBuffer(reply)) {
+      if (reply.length > CHUNK) return false;
+      this.add(quote(reply, encoding));
+    } else if (reply instanceof ReplyError) this.error(reply);
+    else if (typeof reply === 'object' ? reply !== null : typeof reply === 'string' && reply.length > CHUNK)
+      return false;
+    else if (typeof reply === 'bigint' || (typeof reply === 'number' && !Number.isFinite(reply)))
+      this.add(`"${reply}"`);
+    else this.add(JSON.stringify(reply));
+    return true;
+  }
+
+  *reply(reply: Reply, encoding: ReplyEncoding): Steps<void> {
+    if (this.tryAdd(reply, encoding)) return;
+    if (Buffer.isBuffer(reply)) yield* this.long(reply, encoding);
+    else if (typeof reply === 'string') yield* this.long(Buffer.from(reply), 'utf8');
+    else if (reply instanceof Map) yield* this.#map(reply, encoding);
+    else
+      yield* this.list(reply as Iterable<Reply>, (item) => this.tryAdd(item, encoding) || this.reply(item, encoding));
+  }
+
+  /** `write` returns true if it needs no steps. */
+  *list<T>(items: Iterable<T>, write: (item: T) => Steps<void> | true): Steps<void> {
     let before = '[';
     for (const item of items) {
       this.add(before);
       before = ',';
-      yield* write(item);
-      yield;
+      const steps = write(item);
+      if (steps !== true) yield* steps;
+      if (this.endsStep()) yield;
     }
     this.add(before === '[' ? '[]' : ']');
   }
@@ -74,18 +100,12 @@ export class JsonText {
   *#map(map: ReadonlyMap<Reply, Reply>, encoding: ReplyEncoding): Steps<void> {
     let before = '{';
     for (const [name, value] of map) {
-      const text = Buffer.isBuffer(name) ? decode(name, encoding) : String(name);
-      this.add(`${before}${JSON.stringify(text)}:`);
+      this.add(`${before}${Buffer.isBuffer(name) ? quote(name, encoding) : JSON.stringify(String(name))}:`);
       before = ',';
-      yield* this.reply(value, encoding);
-      yield;
+      if (!this.tryAdd(value, encoding)) yield* this.reply(value, encoding);
+      if (this.endsStep()) yield;
     }
     this.add(before === '{' ? '{}' : '}');
-  }
-
-  *#string(bytes: Buffer, encoding: ReplyEncoding): Steps<void> {
-    if (bytes.length <= CHUNK) this.add(JSON.stringify(decode(bytes, encoding)));
-    else yield* this.long(bytes, encoding);
   }
 
   /** Writes a long string in chunks. */
@@ -95,7 +115,7 @@ export class JsonText {
       let end = Math.min(at + CHUNK, bytes.length);
       // Do not split a UTF-8 sequence.
       if (encoding !== 'base64') for (let i = 0; i < 3 && ((bytes[end] ?? 0) & 0xc0) === 0x80; i++) end--;
-      this.add(JSON.stringify(decode(bytes.subarray(at, end), encoding)).slice(1, -1));
+      this.add(quote(bytes.subarray(at, end), encoding).slice(1, -1));
       at = end;
       yield;
     }
@@ -107,6 +127,7 @@ export class JsonText {
   }
 }
 
-function decode(bytes: Buffer, encoding: ReplyEncoding): string {
-  return encoding === 'escapes' ? withEscapes(bytes) : bytes.toString(encoding);
+function quote(bytes: Buffer, encoding: ReplyEncoding): string {
+  if (encoding === 'base64') return `"${bytes.toString(encoding)}"`;
+  return JSON.stringify(encoding === 'escapes' ? withEscapes(bytes) : bytes.toString());
 }

@@ -42,6 +42,19 @@ export function withoutBom(bytes: Buffer): Buffer {
   return bytes.subarray(0, BOM.length).equals(BOM) ? bytes.subarray(BOM.length) : bytes;
 }
 
+/** By byte: 1 if it stands for itself in a string. */
+const IS_PLAIN = Uint8Array.from({ length: 256 }, (_, byte) =>
+  Number(byte >= SPACE && byte !== QUOTE && byte !== BACKSLASH),
+);
+
+/** The offset of the first byte from `at` on that is not plain, or else the limit or the end. */
+function plainEnd(bytes: Buffer, at: number, limit: number): number {
+  const end = Math.min(limit, bytes.length);
+  const isPlain = IS_PLAIN;
+  while (at < end && isPlain[bytes[at] as number] === 1) at++;
+  return at;
+}
+
 class Walk {
   readonly #bytes: Buffer;
   readonly #visitor: Visitor | undefined;
@@ -145,14 +158,8 @@ class Walk {
   #shortString(): boolean {
     const bytes = this.#bytes;
     const start = this.#at + 1;
-    const limit = Math.min(start + CHUNK, bytes.length);
-    let at = start;
-    for (; at < limit; at++) {
-      const byte = bytes[at] as number;
-      if (byte === QUOTE) break;
-      if (byte === BACKSLASH || byte < SPACE) return false;
-    }
-    if (at === limit) return false;
+    const at = plainEnd(bytes, start, start + CHUNK);
+    if (bytes[at] !== QUOTE) return false;
     if (at !== start) this.#visitor?.chunk?.(start, at, false);
     this.#at = at + 1;
     return true;
@@ -182,14 +189,12 @@ class Walk {
     const bytes = this.#bytes;
     const limit = start + CHUNK;
     let hasEscapes = false;
-    for (this.#at = start; this.#at < limit;) {
+    for (this.#at = plainEnd(bytes, start, limit); this.#at < limit; this.#at = plainEnd(bytes, this.#at, limit)) {
       const byte = bytes[this.#at];
       if (byte === QUOTE) break;
-      if (byte === undefined || byte < SPACE) throw this.#unexpected();
-      if (byte === BACKSLASH) {
-        this.#escape();
-        hasEscapes = true;
-      } else this.#at++;
+      if (byte !== BACKSLASH) throw this.#unexpected();
+      this.#escape();
+      hasEscapes = true;
     }
     return hasEscapes;
   }

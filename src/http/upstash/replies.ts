@@ -43,7 +43,7 @@ export function* sendReplies(
   if (format === 'resp2') {
     for (const reply of replies) {
       yield* writeValue(text, reply, format);
-      yield;
+      if (text.endsStep()) yield;
     }
   } else if (isMany) yield* text.list(replies, (reply) => writeOutcome(text, reply, format));
   else yield* writeOutcome(text, replies[0] as Reply, format);
@@ -77,8 +77,7 @@ function* writeValue(text: JsonText, reply: Reply, format: Format): Steps<void> 
     if (Array.isArray(value)) {
       text.add(isJson ? '[' : `*${value.length}\r\n`);
       open.push({ items: value, next: 0 });
-    } else if (isJson) yield* writeJson(text, value, format);
-    else writeResp(text, value);
+    } else if (!tryAdd(text, value, format)) yield* text.long(bytesOf(value) as Buffer, format as Encoding);
     let inner = open.at(-1);
     for (; inner !== undefined && inner.next === inner.items.length; inner = open.at(-1)) {
       open.pop();
@@ -87,16 +86,26 @@ function* writeValue(text: JsonText, reply: Reply, format: Format): Steps<void> 
     if (inner === undefined) return;
     if (isJson && inner.next !== 0) text.add(',');
     value = inner.items[inner.next++] as Reply;
-    yield;
+    if (text.endsStep()) yield;
   }
 }
 
-/** Writes anything but an array. An error inside one becomes a string. */
-function* writeJson(text: JsonText, reply: Reply, encoding: Encoding): Steps<void> {
-  if (Buffer.isBuffer(reply)) yield* text.reply(reply, encoding);
-  else if (typeof reply === 'string') yield* text.reply(Buffer.from(reply), encoding);
-  else if (reply instanceof ReplyError) yield* text.reply(Buffer.from(reply.message), encoding);
-  else text.add(String(reply));
+/** An error inside an array becomes a string. Undefined for a number or null. */
+function bytesOf(reply: Reply): Buffer | undefined {
+  if (Buffer.isBuffer(reply)) return reply;
+  if (reply instanceof ReplyError) return Buffer.from(reply.message);
+  return typeof reply === 'string' ? Buffer.from(reply) : undefined;
+}
+
+/** Writes anything but an array. Returns false for a long string in JSON. */
+function tryAdd(text: JsonText, reply: Reply, format: Format): boolean {
+  if (format === 'resp2') writeResp(text, reply);
+  else {
+    const bytes = bytesOf(reply);
+    if (bytes !== undefined) return text.tryAdd(bytes, format);
+    text.add(String(reply));
+  }
+  return true;
 }
 
 /** Writes anything but an array. */

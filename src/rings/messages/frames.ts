@@ -110,7 +110,7 @@ function readChunks(bytes: Uint8Array, first: number, length: number): Uint8Arra
   let at = 0;
   for (let chunk = first; chunk !== 0; chunk = readUint32(bytes, chunk + CHUNK_NEXT)) {
     const used = readUint32(bytes, chunk + CHUNK_USED);
-    whole.set(bytes.subarray(chunk + CHUNK_HEADER, chunk + CHUNK_HEADER + used), at);
+    copyBytes(whole, at, bytes, chunk + CHUNK_HEADER, used);
     at += used;
   }
   return whole;

@@ -1,4 +1,5 @@
 /** A streaming parser that turns RESP2 and RESP3 replies into JavaScript values. */
+import { copyBytes } from '../../../base/copy-bytes.js';
 
 /** An error reply: `code` is its first word, such as ERR or WRONGTYPE. */
 export class ReplyError extends Error {
@@ -121,8 +122,10 @@ export class ReplyParser {
     if (kind === BLOB_ERROR) return new ReplyError(bytes.toString('utf8', start, end));
     const from = kind === VERBATIM ? start + FORMAT : start;
     if (!this.#events.wantsBytes()) return bytes.toString('utf8', from, end);
-    const part = bytes.subarray(from, end);
-    return copies ? Buffer.from(part) : part;
+    if (!copies) return bytes.subarray(from, end);
+    const copy = Buffer.allocUnsafe(end - from);
+    copyBytes(copy, 0, bytes, from, copy.length);
+    return copy;
   }
 
   #openList(kind: number, length: number): void {
