@@ -72,6 +72,7 @@ function* writeOutcome(text: JsonText, reply: Reply, encoding: Encoding): Steps<
 /** Keeps its own stack, because a script may return arrays that are thousands deep. */
 function* writeValue(text: JsonText, reply: Reply, format: Format): Steps<void> {
   const isJson = format !== 'resp2';
+  const [comma, close] = isJson ? [',', ']'] : ['', ''];
   const open: { readonly items: readonly Reply[]; next: number }[] = [];
   for (let value = reply; ;) {
     if (Array.isArray(value)) {
@@ -81,10 +82,10 @@ function* writeValue(text: JsonText, reply: Reply, format: Format): Steps<void> 
     let inner = open.at(-1);
     for (; inner !== undefined && inner.next === inner.items.length; inner = open.at(-1)) {
       open.pop();
-      if (isJson) text.add(']');
+      text.add(close);
     }
     if (inner === undefined) return;
-    if (isJson && inner.next !== 0) text.add(',');
+    if (inner.next !== 0) text.add(comma);
     value = inner.items[inner.next++] as Reply;
     if (text.endsStep()) yield;
   }
