@@ -14,8 +14,8 @@ import { sourceChecks } from './source-checks.js';
  * gate while they are still being copied.
  */
 const UNCOUNTED_MAX = 4 * 1024 ** 2;
-/** Frames of up to this many bytes are looked at in one step. */
-const SCANNED_MAX = 32 * 1024;
+/** Frames of up to this many bytes are looked at in one step. A single node commits them on its acceptor. */
+const SCANNED_MAX = 128 * 1024;
 
 export interface AdmittedTransaction {
   /** The reserved memory. The caller releases it when the transaction has ended. */
