@@ -1,8 +1,10 @@
 /** Condenses the rows' ratios into means and a list of the worst. */
+
 import { ratioOf } from '../support/comparison.js';
 import { OURS } from '../support/contestants.js';
 import { formatRatio } from '../support/format.js';
 import type { Metric } from '../support/metrics.js';
+import { geometricMean } from '../support/statistics.js';
 import type { HeadedTable } from '../support/table.js';
 import { SIZES } from './data.js';
 
@@ -16,7 +18,7 @@ interface Rated {
 
 function meanRow(name: string, rated: readonly Rated[]): string[][] {
   if (rated.length === 0) return [];
-  const mean = Math.exp(rated.reduce((sum, { ratio }) => sum + Math.log(ratio), 0) / rated.length);
+  const mean = geometricMean(rated.map(({ ratio }) => ratio));
   const outliers = rated.filter(({ ratio }) => ratio > OUTLIER);
   return [[name, String(rated.length), `${formatRatio(mean)}x`, String(outliers.length)]];
 }

@@ -1,4 +1,5 @@
 /** `npm run bench -- flows`: the CPU time of what programs do, through each way in. See `--help`. */
+
 import { type Column, REDIS_COLUMNS, ratioOf } from '../support/comparison.js';
 import { OURS } from '../support/contestants.js';
 import { countText, formatRatio } from '../support/format.js';
@@ -9,6 +10,7 @@ import { publish } from '../support/report.js';
 import { withClient } from '../support/resp-client.js';
 import { rotated } from '../support/rounds.js';
 import { printProgress, runBenchmark } from '../support/run.js';
+import { geometricMean } from '../support/statistics.js';
 import type { HeadedTable } from '../support/table.js';
 import { type Flow, flowsOf, type Step } from './flow.js';
 import { HTTP_FLOWS } from './http.js';
@@ -80,10 +82,7 @@ function summaryOf(metrics: Metrics): HeadedTable[] {
   });
   const means = Array.from(
     Map.groupBy(rows, ({ title }) => title),
-    ([title, some]) => [
-      title,
-      formatRatio(Math.exp(some.reduce((sum, { ratio }) => sum + Math.log(ratio), 0) / some.length)),
-    ],
+    ([title, some]) => [title, formatRatio(geometricMean(some.map(({ ratio }) => ratio)))],
   );
   const worst = rows
     .toSorted((a, b) => b.ratio - a.ratio)

@@ -18,6 +18,10 @@ export function spreadOf(samples: readonly Sample[]): Spread | undefined {
   return { median, min: sorted[0] as number, max: sorted.at(-1) as number };
 }
 
+export function geometricMean(numbers: readonly number[]): number {
+  return Math.exp(numbers.reduce((sum, n) => sum + Math.log(n), 0) / numbers.length);
+}
+
 /** Divides each sample by the baseline's sample from the same round. */
 export function ratios(samples: readonly Sample[], peer: readonly Sample[]): Sample[] {
   return samples.map((sample, round) => {

@@ -1,5 +1,5 @@
 /** A streaming parser that turns RESP2 and RESP3 replies into JavaScript values. */
-import { copyBytes } from '../../../base/copy-bytes.js';
+import { copyOf } from '../../../shards/wasm/copy.js';
 
 /** An error reply: `code` is its first word, such as ERR or WRONGTYPE. */
 export class ReplyError extends Error {
@@ -122,10 +122,7 @@ export class ReplyParser {
     if (kind === BLOB_ERROR) return new ReplyError(bytes.toString('utf8', start, end));
     const from = kind === VERBATIM ? start + FORMAT : start;
     if (!this.#events.wantsBytes()) return bytes.toString('utf8', from, end);
-    if (!copies) return bytes.subarray(from, end);
-    const copy = Buffer.allocUnsafe(end - from);
-    copyBytes(copy, 0, bytes, from, copy.length);
-    return copy;
+    return copies ? copyOf(bytes, from, end) : bytes.subarray(from, end);
   }
 
   #openList(kind: number, length: number): void {
